@@ -1,6 +1,5 @@
 import { answerWithin, CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { downtimeOf, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
-import { warnOfUnsavedData } from "../../lib/deploy/look/mod.ts";
 import { attribute, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
@@ -30,7 +29,7 @@ const FINDINGS_MS_MAX = 3 * SECOND;
 export function command(): AnyCommand {
   return createCommand("restart", {
     description: "Replace every instance of a deployed service by a fresh one. An old one ends after its calls, " +
-      "and stays if the fresh one fails. A service with [cell.data], volumes or a fixed port stops first, and pauses.",
+      "and stays if the fresh one fails. A service with [cell.data], an image or a fixed port stops first, and pauses.",
     examples: [
       ["cell restart hello", "also starts a stopped or crash-looping service"],
       ["cell restart nucleus", "the agent executes its binary anew"],
@@ -63,9 +62,7 @@ export function command(): AnyCommand {
 async function restart(service: string, on: string | undefined, detach: true | undefined): Promise<void> {
   await using agent = await connectToAgent({ node: on });
   if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
-  const isKept = await meansCluster(agent, service, on);
-  await warnOfUnsavedData(printingContext(agent), [{ service, where: isKept ? "cluster" : "node" }]);
-  if (isKept) return await restartKept(agent, service, detach);
+  if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
   await sayingWhere(service, on, () => agent.restart(service));
   await attribute(printingContext(agent), { service });
   if (detach) return say(`${service}: restarting${onNode(on)}`);

@@ -19,6 +19,7 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
+import { confirmDiscard } from "./confirm_discard.ts";
 import { openingQuestion } from "./confirm_opening.ts";
 
 const RELEASE_NUMBER_MAX = 2 ** 31;
@@ -53,7 +54,7 @@ export function command({ roles }: Program): AnyCommand {
     .option("--to <release>", "its number", (text) => parseCount(text, 1, RELEASE_NUMBER_MAX))
     .option("-l, --list", "only list the releases")
     .option("-d, --detach", "do not wait until it is done")
-    .option("--yes", "do not ask if a site loses its password or allow_from")
+    .option("--yes", "do not ask before it opens or discards something")
     .option("--dry-run", "of an application: only say what would go back")
     .option("--json", "print { service, release, again, skipped, ... }, or the list")
     .option("--on <node>", ON_NODE)
@@ -70,6 +71,7 @@ export function command({ roles }: Program): AnyCommand {
       const before = await releaseHistory(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       const { on, yes = false } = options;
+      await confirmDiscard(printingContext(agent), [{ service, to, where: before.isKept ? "cluster" : "node" }], yes);
       const confirmOpening = openingQuestion(yes);
       const begun = await beginRollback(printingContext(agent), service, before, { to, on, roles, confirmOpening });
       const { answer } = begun;

@@ -34,7 +34,7 @@ import type { FoundImage } from "./found_image.ts";
 import { recordImports } from "./record_imports.ts";
 import { programEvents, programSchema, withProxyMethods } from "../service/proxy_protocol/mod.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
-import { findSidecarImages, type FoundSidecar, sidecarWarnings } from "./sidecar_images.ts";
+import { findSidecarImages, type FoundSidecar, sidecarWarnings, withSidecarVolumes } from "./sidecar_images.ts";
 import { sourceFolder } from "./source_folder.ts";
 import { withErrorPage } from "./error_page.ts";
 import { type DeployedImports, differOnlyInUnused } from "./unchanged_imports.ts";
@@ -235,7 +235,10 @@ async function packProgram(
   }
   const image = await findImage(reference, source);
   const { sidecars, notes } = await findSidecarImages(source.config, image, (other) => findImage(other, source));
-  const { config, warnings } = withImageDefaults(source.config, image.defaults);
+  const { config, warnings } = withImageDefaults(
+    source.config,
+    withSidecarVolumes(source.config, image.defaults, sidecars),
+  );
   warnings.push(...sidecars.flatMap((one) => sidecarWarnings(source.config, config, one)));
   if (stage !== undefined) warnings.push(...droppedHostPaths(readServiceConfig(source.folder), config));
   const packed = packMounts(folder, config, [image, ...sidecars].flatMap(({ path }) => path ?? []));

@@ -12,6 +12,7 @@ import {
   imagesOfPackage,
   packageManifest,
   parseManifest,
+  programSettings,
 } from "./mod.ts";
 
 const BOTH = ["linux-arm64", "linux-x64"];
@@ -59,14 +60,14 @@ test("a service runs only on the platforms that all its images have", async () =
 });
 
 test.each([
-  ["", true],
-  ['volumes = ["/var/cache/n"]', true],
-  ['volumes = ["/var/cache"]', false],
-  ['mounts = { "/var/cache/nginx" = "{secret:A}" }\nsecrets = ["A"]', false],
-  ["volumes = []", false],
-])("a volume of a sidecar's image that is not kept gives a warning: %j", async (keys, isWarned) => {
-  const { warnings } = await build(`${PROXY}\n${keys}`, found("2", BOTH, ["/var/cache/nginx/"]));
-  expect(warnings).toEqual(isWarned ? [expect.stringContaining('add "/var/cache/nginx" to volumes')] : []);
+  ["", ["/var/cache/nginx"]],
+  ['volumes = ["/var/cache/n"]', ["/var/cache/n", "/var/cache/nginx"]],
+  ['volumes = ["/var/cache"]', ["/var/cache"]],
+  ['mounts = { "/var/cache/nginx" = "{secret:A}" }\nsecrets = ["A"]', []],
+  ["volumes = []", []],
+])("a volume that only a sidecar's image declares is kept: %j", async (keys, volumes) => {
+  const { config } = await build(`${PROXY}\n${keys}`, found("2", BOTH, ["/var/cache/nginx/"]));
+  expect(programSettings(config).image!.volumes).toEqual(volumes);
 });
 
 test("a sidecar's port gives a warning unless the service's port is written", async () => {

@@ -1,7 +1,7 @@
 /** Finds the images of a service's sidecars, and compares them with the program's. */
 import { posix } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { CELL_KEYS, programSettings, type ServiceConfig, sharedPlatforms, sidecarReferences } from "./config/mod.ts";
+import { programSettings, type ServiceConfig, sharedPlatforms, sidecarReferences } from "./config/mod.ts";
 import type { FoundImage } from "./found_image.ts";
 
 /** The image of a sidecar, as it is now. */
@@ -34,24 +34,31 @@ export async function findSidecarImages(
   return { sidecars, notes };
 }
 
+/** Returns the defaults of the program's image, with the further volumes that the sidecars' images declare. */
+export function withSidecarVolumes(
+  written: ServiceConfig,
+  defaults: FoundImage["defaults"],
+  sidecars: readonly FoundSidecar[],
+): FoundImage["defaults"] {
+  const { volumes, mounts } = programSettings(written).image!;
+  const covered = [...volumes, ...defaults.volumes, ...Object.keys(mounts)].map((path) => posix.resolve("/", path));
+  const further = sidecars.flatMap((one) => one.defaults.volumes).map((path) => posix.resolve("/", path))
+    .filter((path) => !covered.some((other) => `${path}/`.startsWith(`${other}/`)));
+  return { ...defaults, volumes: [...defaults.volumes, ...further] };
+}
+
 /**
- * Warns of a sidecar's volumes and ports, because Cell takes defaults only from the program's image. `config` is `written`
- * with those defaults.
+ * Warns of a sidecar's port, because Cell takes the port only from the program's image. `config` is `written` with the
+ * image's defaults.
  */
 export function sidecarWarnings(written: ServiceConfig, config: ServiceConfig, found: FoundSidecar): string[] {
-  const { sidecar, reference, defaults: { volumes: declared, ports } } = found;
+  const { sidecar, reference, defaults: { ports } } = found;
   const { image, http, isTcp } = programSettings(config);
-  const { volumes, mounts, port } = image!;
+  const { port } = image!;
   const subject = `${reference} of the sidecar ${sidecar}`;
-  const wantsNoVolumes = volumes.length === 0 && written.settings?.[CELL_KEYS.image.volumes.path] !== undefined;
-  const isLost = (path: string): boolean =>
-    ![...volumes, ...Object.keys(mounts)].some((kept) => `${path}/`.startsWith(`${kept}/`));
-  const warnings = (wantsNoVolumes ? [] : declared).map((path) => posix.resolve("/", path)).filter(isLost).map((path) =>
-    `${subject} declares the volume ${path}, whose files are lost at each start. To keep them, add "${path}" to volumes`
-  );
   const isPortGuessed = (http !== undefined || isTcp) && programSettings(written).image!.port === undefined;
-  if (!isPortGuessed || ports.length === 0 || ports.includes(port!)) return warnings;
+  if (!isPortGuessed || ports.length === 0 || ports.includes(port!)) return [];
   const portWarning = `${subject} exposes the port ${ports[0]}, but callers reach the program at ${port ?? "$PORT"}. ` +
     `To have them reach the sidecar, write port = ${ports[0]} below [cell.${isTcp ? "tcp" : "http"}]`;
-  return [...warnings, portWarning];
+  return [portWarning];
 }

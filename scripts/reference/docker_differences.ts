@@ -36,8 +36,8 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
   {
     subject: "changes outside of volumes",
     docker: "kept until the container is replaced",
-    cell: "lost at each start",
-    reason: "A restart and a failover give the same result",
+    cell: "the same, but a release asks before it discards data, and `--env` discards nothing",
+    reason: "Many images keep data in a folder that they declare as no volume",
     probes: [],
   },
   {

@@ -68,10 +68,11 @@ test("a sleeping site is not woken", async () => {
 describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))("an image", () => {
   const START = "mkdir -p /srv/notes; echo x >/srv/notes/notes.db; echo x >/tmp/a.db; exec httpd -f -p 80 -h /www";
 
-  async function deploy(settings: string): Promise<string> {
+  async function deploy(settings: string, ...args: string[]): Promise<string> {
     const image = `image = "oci:../image"\ncommand = ["sh", "-c", "${START}"]`;
     ann.write("notes/cell.toml", `[cell]\n${image}\n${settings}\n[cell.http]\nport = 80\n`);
-    return (await ann.ok(["deploy", "./notes", ...settings.includes("sidecars") ? [] : ["--observe", "0"]])).stderr;
+    return (await ann.ok(["deploy", "./notes", ...args, ...settings.includes("sidecars") ? [] : ["--observe", "0"]]))
+      .stderr;
   }
 
   test("with data outside of a volume gets a warning, until the advice is followed", async () => {
@@ -84,10 +85,7 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
       exit: 0,
       findings: [{ code: "data-outside-volume", subject: "/srv/notes" }],
     });
-    expect((await ann.ok(["restart", "notes"])).stderr).toStartWith(
-      "warning: notes: it has written /srv/notes/notes.db",
-    );
-    expect(await deploy(line)).toContain(line);
+    expect(await deploy(line, "--yes")).toContain("warning: notes: it has written /srv/notes/notes.db");
     expect(await deploy(line)).not.toContain("no volume holds");
   });
 

@@ -133,18 +133,18 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
     expect(await sh("web", "until wget -qO- http://db:5432/cgi-bin/peer; do sleep 0.1; done")).toBe("10.0.2.100 db\n");
   });
 
-  test("a restart sends the image's stop signal, and keeps only the volumes", async () => {
+  test("a restart sends the image's stop signal, and keeps the files", async () => {
     expect(await sh("web", "echo shared >/www/note; wget -qO- http://127.0.0.1/note")).toBe("shared\n");
     await ok("restart", "web");
-    expect(await sh("web", "cat /data/stops; ls /www; ls uploads")).toBe("stopped\ncgi-bin\na\n");
+    expect(await sh("web", "cat /data/stops; ls /www; ls uploads")).toBe("stopped\ncgi-bin\nnote\na\n");
   });
 
-  test("each scheduled run has a new root", async () => {
+  test("a scheduled run finds the files of the run before", async () => {
     const script = "cat /left >>/data/runs; echo left >/left; echo run >>/data/runs";
     const settings = `volumes = ["/data"]\ncron = "0 0 1 1 *"\ncommand = ["sh", "-c", "${script}"]`;
     await ok("deploy", source("job", settings));
     for (let run = 0; run < 2; run++) await ok("call", "job", "run");
-    expect(readFileSync(inVolume("job", "runs"), "utf8")).toBe("run\nrun\n");
+    expect(readFileSync(inVolume("job", "runs"), "utf8")).toBe("run\nleft\nrun\n");
   });
 
   if (uid !== 0) return;

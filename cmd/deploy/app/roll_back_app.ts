@@ -6,6 +6,7 @@ import { EXIT } from "../../command/exit_code.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
+import { confirmDiscard } from "../confirm_discard.ts";
 import { openingQuestion } from "../confirm_opening.ts";
 
 /** `cell rollback` of an application's folder: undoes the last deploy that has changed something. A second run changes nothing. */
@@ -18,6 +19,10 @@ export async function rollBackApp(
   const context = printingContext(agent);
   await using planned = await planRollback(context, app, dryRun === true, openingQuestion(yes === true));
   const { changed, removed } = planned;
+  const replaced = changed.flatMap(({ service, releaseBefore: to }) =>
+    to === null ? [] : { service, to, where: "cluster" } as const
+  );
+  await confirmDiscard(context, replaced, yes === true || dryRun === true);
   const steps = reverseSteps(changed);
   const targets = new Map(changed.map(({ service, releaseBefore }) => [service, releaseBefore]));
   const label = (name: string) => `${name} (${targets.get(name) === null ? "stop" : `release ${targets.get(name)}`})`;

@@ -136,6 +136,7 @@ export class AgentParts {
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
       environmentOf: (service, release) => this.kept.environmentOf(service, release),
       leases: () => this.kept.leases,
+      keptPackages: (service) => this.kept.fleet.releaseArtifacts() && this.kept.packagesOf(service),
       isUpElsewhere: (service) =>
         (this.cluster.network?.remoteNodes.instances(service) ?? [])
           .some(({ health, isSilent }) => !isSilent && health !== "down"),
@@ -160,6 +161,7 @@ export class AgentParts {
       sparedPackages: () => this.kept.fleet.releaseArtifacts()?.map((release) => release.package),
       replacedPackages: (service) => this.kept.packagesOf(service).slice(1),
       pruneImages: (kept, isUrgent) => {
+        supervisor.attempt("removing old files of images", () => supervisor.roots.pruneAll());
         const ready = [...store.services().flatMap(({ releases }) => releases), ...this.kept.images.wanted()];
         return this.images.prune(kept, ready.map((release) => release.package), isUrgent);
       },

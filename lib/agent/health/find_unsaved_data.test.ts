@@ -4,17 +4,18 @@ import { join } from "node:path";
 import { TestHome } from "../../service/testing/mod.ts";
 import { ENTRIES_MAX, findUnsavedData } from "./find_unsaved_data.ts";
 
-const UPPER = "scratch/root/0/upper";
-/** The times at which a file may be written, in seconds. The root is mounted at 100, and the program is ready at 200. */
-const TIMES = { image: 50, start: 150, later: 250 };
+const UPPER = "kept/place/program/upper";
+/** The times at which a file may be written, in seconds. The program starts at 100 and at 300, and takes 100 for that. */
+const TIMES = { old: 50, start: 150, later: 250, restart: 350 };
+const STARTS = [{ fromMs: 100_000, untilMs: 200_000 }, { fromMs: 300_000, untilMs: 400_000 }];
 
 function write(place: TestHome, path: string, when: keyof typeof TIMES, text = "x"): void {
   utimesSync(place.write(UPPER + path, text), TIMES[when], TIMES[when]);
 }
 
-async function foldersIn(place: TestHome): Promise<string[]> {
-  utimesSync(join(place.folder, UPPER, ".."), 100, 100);
-  return (await findUnsavedData(join(place.folder, "scratch"), 200_000)).map(({ folder }) => folder);
+async function foldersIn(place: TestHome, starts: object[] = STARTS): Promise<string[]> {
+  place.write(join(UPPER, "../starts.json"), JSON.stringify(starts));
+  return (await findUnsavedData(join(place.folder, "kept"))).map(({ folder }) => folder);
 }
 
 test.each<[string, keyof typeof TIMES, string | undefined]>([
@@ -22,7 +23,8 @@ test.each<[string, keyof typeof TIMES, string | undefined]>([
   ["/app/data/upload/2027/a.png", "start", "/app/data"],
   ["/etc/panel/panel.db", "start", "/etc/panel"],
   ["/srv/notes/first.md", "later", "/srv/notes"],
-  ["/app/data/seed.db", "image", undefined],
+  ["/srv/notes/unpacked.md", "old", "/srv/notes"],
+  ["/usr/share/nginx/html/env.js", "restart", undefined],
   ["/app/data/config.json", "start", undefined],
   ["/usr/share/nginx/html/env.js", "start", undefined],
   ["/etc/nginx/conf.d/default.conf", "later", undefined],
@@ -37,6 +39,12 @@ test.each<[string, keyof typeof TIMES, string | undefined]>([
   await using place = new TestHome();
   write(place, path, when);
   expect(await foldersIn(place)).toEqual(folder === undefined ? [] : [folder]);
+});
+
+test("a file of the image is no data, although a start has changed its mode", async () => {
+  await using place = new TestHome();
+  write(place, "/app/data/seed.db", "old");
+  expect(await foldersIn(place, [{ fromMs: 100_000, untilMs: Date.now() + 1 }])).toEqual([]);
 });
 
 test("a database counts by its header, nested folders once, and a link is not followed", async () => {

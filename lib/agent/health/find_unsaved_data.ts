@@ -1,17 +1,18 @@
-/** Searches the upper folders of a worker's overlays, which hold all that its containers have written outside of volumes. */
+/** Searches the upper folders of a package's overlays, which hold all that its containers have written outside of volumes. */
 import { closeSync, constants, type Dirent, openSync, readlinkSync, realpathSync } from "node:fs";
 import { lstat, open, opendir } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { errorCode, SECOND } from "../../base/mod.ts";
+import { errorCode } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
+import { placesIn, type Start, startsOf } from "../../image/container/mod.ts";
 import { dataFolderOf, isData, isNoiseFolder } from "./data_signs.ts";
 
 /** The number of entries that one search reads of one root. It goes by depth, since data seldom lies deep. */
 export const ENTRIES_MAX = 2000;
 /** The number of entries that count of one folder, so that a large one does not hide the others. */
 const FOLDER_ENTRIES_MAX = 200;
-/** The assumed start time of a sidecar that has got a new root after its instance was up. */
-const RESTART_MS = 5 * SECOND;
+/** The time of a file lags behind `Date.now` by up to one tick of the kernel's clock. */
+const TICK_MS = 10;
 const SQLITE_HEADER = "SQLite format 3\0";
 /** The program changes its files during the search, and may close them to the agent. */
 const CHANGED: readonly (string | undefined)[] = ["ENOENT", "ENOTDIR", "ELOOP", "EACCES", "ENAMETOOLONG"];
@@ -22,16 +23,15 @@ export interface UnsavedData {
   readonly file: string;
 }
 
-/** Finds the outermost folders with data in all roots of a worker. `readyAtMs` is on the clock of `Date.now`. */
-export async function findUnsavedData(scratchFolder: string, readyAtMs: number): Promise<UnsavedData[]> {
+/** Finds the outermost folders with data in all roots of a kept folder, whether or not their instances run. */
+export async function findUnsavedData(keptFolder: string): Promise<UnsavedData[]> {
   const found = new Map<string, UnsavedData>();
-  for (const root of await entriesOf(scratchFolder)) {
-    // `mountRoot` gives the image's own overlay the number 0.
-    const overlay = join(scratchFolder, root.name, "0");
-    const mountedAtMs = (await lstat(overlay).catch(unlessChanged))?.mtimeMs;
-    if (mountedAtMs === undefined) continue;
-    const lateAtMs = mountedAtMs > readyAtMs ? mountedAtMs + RESTART_MS : readyAtMs;
-    for await (const file of dataFiles(join(overlay, "upper"), mountedAtMs, lateAtMs)) {
+  const roots = await Array.fromAsync(
+    placesIn(keptFolder),
+    async (place) => (await entriesOf(place)).map(({ name }) => join(place, name)),
+  );
+  for (const changes of roots.flat()) {
+    for await (const file of dataFiles(join(changes, "upper"), startsOf(changes))) {
       const folder = dataFolderOf(file);
       if (!found.has(folder)) found.set(folder, { folder, file });
     }
@@ -42,7 +42,7 @@ export async function findUnsavedData(scratchFolder: string, readyAtMs: number):
 }
 
 /** Yields one file of each folder that has data. */
-async function* dataFiles(upper: string, mountedAtMs: number, lateAtMs: number): AsyncGenerator<string, void, void> {
+async function* dataFiles(upper: string, starts: readonly Start[]): AsyncGenerator<string, void, void> {
   const folders = ["/"];
   let count = 0;
   for (const folder of folders) {
@@ -56,9 +56,12 @@ async function* dataFiles(upper: string, mountedAtMs: number, lateAtMs: number):
     for (const name of entries.filter((entry) => entry.isFile()).map(({ name }) => name).sort()) {
       const path = join(folder, name);
       const stats = await lstat(join(pinned.path, name)).catch(unlessChanged);
-      // A `chown` or `chmod` copies a file of the image up, with its old time.
-      if (stats === undefined || stats.size === 0 || stats.mtimeMs < mountedAtMs) continue;
-      const isLate = stats.mtimeMs > lateAtMs;
+      if (stats === undefined || stats.size === 0) continue;
+      // `tar` and `rsync` give a new file an old time. So does a `chmod` in a start, which copies a file of the image up.
+      const hasOldTime = stats.mtimeMs < (starts[0]?.fromMs ?? 0);
+      const atMs = hasOldTime ? stats.ctimeMs : stats.mtimeMs;
+      const isLate = !starts.some(({ fromMs, untilMs = Infinity }) => fromMs - TICK_MS <= atMs && atMs <= untilMs);
+      if (hasOldTime && !isLate) continue;
       if (!await isData({ path, isLate, isSqlite: () => isSqlite(join(pinned.path, name)) })) continue;
       yield path;
       break;

@@ -53,7 +53,7 @@ export class LookService implements LookApi {
     const current = () => this.local.instances().filter((one) => one.service === service && one.state !== "draining");
     const [programs, findings] = await Promise.all([
       programReports(current().filter(({ uptimeMs }) => uptimeMs !== null)),
-      this.#unsaved.of(supervisor.core.instancesOf(service), true),
+      this.#unsaved.of([service], true),
     ]);
     const crashes = supervisor.core.instancesOf(service)
       .flatMap((view) => crashReports(supervisor, view, programs.get(formatInstanceId(view.id)), withinMs));

@@ -53,7 +53,7 @@ export class NodeFindings {
           this.agent.findings(),
           answerWithin(secretFindings(this.local), SEALED_MS_MAX),
           answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
-          answerWithin(this.#unsaved.of(supervisor.core.instances()), SEARCH_MS_MAX),
+          answerWithin(this.#unsaved.of(services.map(({ name }) => name)), SEARCH_MS_MAX),
           hostPathFindings(instances),
           this.#disks.findings(performance.now()),
         ]);

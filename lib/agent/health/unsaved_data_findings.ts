@@ -1,11 +1,13 @@
 import { readdirSync } from "node:fs";
 import { orElse, toCellError } from "../../base/mod.ts";
-import { isWithin, temporaryFolderOf } from "../../host/sandbox/mod.ts";
+import { isWithin } from "../../host/sandbox/mod.ts";
+import { keptFolderOf } from "../../image/container/mod.ts";
 import { resolveInRoot } from "../../image/store/mod.ts";
 import { imageOfPackage } from "../../package/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import type { InstanceView } from "../core/mod.ts";
+import { imagesOf } from "../images/mod.ts";
 import { unpackedImageOf } from "../process/mod.ts";
+import type { StoredRelease } from "../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 import { findUnsavedData, type UnsavedData } from "./find_unsaved_data.ts";
 import { isDataFolder } from "./data_signs.ts";
@@ -21,28 +23,28 @@ interface Search {
 
 /** Finds the images that have written data outside of their volumes. */
 export class UnsavedDataFindings {
-  /** The last search of each worker, by its sandbox plan. */
-  readonly #searches = new WeakMap<object, Search>();
+  /** The last search of each release. */
+  readonly #searches = new WeakMap<StoredRelease, Search>();
 
   constructor(private readonly supervisor: Supervisor) {}
 
   /** Returns one finding for each service and folder. With `isFresh` it reuses no search. */
-  async of(instances: readonly InstanceView[], isFresh = false): Promise<KnownFinding[]> {
-    const findings = (await Promise.all(instances.map((view) => this.#ofInstance(view, isFresh)))).flat();
+  async of(services: readonly string[], isFresh = false): Promise<KnownFinding[]> {
+    const searches = services.flatMap((service) =>
+      (this.supervisor.deployed.get(service)?.releases ?? []).map((one) => this.#ofRelease(service, one, isFresh))
+    );
+    const findings = (await Promise.all(searches)).flat();
     return [...Map.groupBy(findings, ({ service, subject }) => `${service} ${subject}`).values()].map(([one]) => one!);
   }
 
-  async #ofInstance(view: InstanceView, isFresh: boolean): Promise<KnownFinding[]> {
+  async #ofRelease(service: string, release: StoredRelease, isFresh: boolean): Promise<KnownFinding[]> {
     const { supervisor } = this;
-    const plan = supervisor.processes.planOf(view.id);
+    const sha256 = release.package;
+    if (!imagesOf(sha256)?.length) return [];
     const beganAtMs = supervisor.now();
-    const upMs = supervisor.workers.uptimeMs(view, beganAtMs);
-    const sha256 = supervisor.deployed.release(view.id.service, view.release)?.package;
-    if (plan?.container === undefined || upMs === null || sha256 === undefined || view.state === "draining") return [];
-    const known = this.#searches.get(plan);
+    const known = this.#searches.get(release);
     if (known !== undefined && !isFresh && beganAtMs < known.expiresAtMs) return await known.findings;
-    const { service } = view.id;
-    const findings = findUnsavedData(temporaryFolderOf(plan.ownFolder), Date.now() - upMs)
+    const findings = findUnsavedData(keptFolderOf(service, sha256))
       .then((found) => findingsOf(service, sha256, found.slice(0, FOLDERS_MAX)))
       .catch((error: unknown) => {
         supervisor.options.log(
@@ -51,7 +53,7 @@ export class UnsavedDataFindings {
         return [];
       });
     const search = { findings, expiresAtMs: Infinity };
-    this.#searches.set(plan, search);
+    this.#searches.set(release, search);
     await findings;
     search.expiresAtMs = beganAtMs + REUSE_FACTOR * (supervisor.now() - beganAtMs);
     return await findings;
@@ -73,7 +75,7 @@ function findingsOf(service: string, sha256: string, found: readonly UnsavedData
       : `A volume at ${folder} would hide later versions of the program, so have it write into a folder of its own, ` +
         'and list that below [cell], as in volumes = ["/data"]';
     const text =
-      `it has written ${file}, and no volume holds ${folder}, so each restart or deploy discards it. ${advice}`;
+      `it has written ${file}, and no volume holds ${folder}, so a release with another image or cell.toml discards it. ${advice}`;
     return { code: "data-outside-volume", service, subject: folder, text };
   });
 }

@@ -10,7 +10,7 @@ import {
   systemProgram,
   temporaryFolderOf,
 } from "../../host/sandbox/mod.ts";
-import { type ContainerOrder, imageProblem } from "../../image/container/mod.ts";
+import { type ContainerOrder, imageProblem, keptFolderOf } from "../../image/container/mod.ts";
 import { unpackedImage } from "../../image/store/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
@@ -50,18 +50,19 @@ export function imageWarnings(network: SandboxPlan["network"]): string[] {
   return lack === undefined ? [] : [`the image has no outbound network, since ${lack}`];
 }
 
-/** Extends a plan for the worker of an image, and creates its scratch folder. */
+/** Extends a plan for the worker of an image, and creates its scratch folder and its kept folder. */
 export function withContainer(plan: SandboxPlan, sha256: string): SandboxPlan {
   const roots = [unpackedImageOf(sha256)!, ...Object.values(sidecarImagesOf(sha256))].map(({ root }) => root);
   const scratch = temporaryFolderOf(plan.ownFolder);
-  mkdirSync(scratch, { recursive: true, mode: 0o700 });
+  const kept = keptFolderIn(plan, sha256);
+  for (const folder of [scratch, kept]) mkdirSync(folder, { recursive: true, mode: 0o700 });
   // A command that enters a running instance needs none of the paths. `containerOrder` demands them of all others.
   const hostPaths = tolerating(CellError, () => hostPathsOfPackage(sha256));
   const hasOutbound = plan.network === "all" && outboundProblem() === undefined;
   return {
     ...plan,
     read: [...plan.read, ...roots, ...[bubblewrapPath(), "/sys"].filter(existsSync)],
-    write: [...plan.write, scratch, ...hostPaths?.devices.map(({ real }) => real) ?? []],
+    write: [...plan.write, scratch, kept, ...hostPaths?.devices.map(({ real }) => real) ?? []],
     container: { hasOutbound, ...hasOutbound && { subnet: freeSubnet() }, ...hostPaths && { hostPaths } },
   };
 }
@@ -107,10 +108,15 @@ export function containerOrder(
       ...filtered(worker.env, (name) => SHARED.includes(name)),
     },
     scratchFolder: temporaryFolderOf(plan.ownFolder),
+    keptFolder: keptFolderIn(plan, sha256),
     bubblewrap: bubblewrapPath(),
     ...plan.container!,
     ...running && { running },
   };
+}
+
+function keptFolderIn({ instance }: SandboxPlan, sha256: string): string {
+  return keptFolderOf(instance.split("@")[0]!, sha256);
 }
 
 function bubblewrapPath(): string {

@@ -9,6 +9,8 @@
  * `progress_followers.ts`) and find out why a worker failed (`port_conflict.ts`, `lost_port_detector.ts`,
  * `oom_guard.ts`, `machine_stalls.ts`, `used_service_waits.ts`).
  *
+ * **An image's successor goes on with its files**, so the old instance ends first (`kept_roots.ts`).
+ *
  * **Idle workers do not wake the agent.** They write their heartbeats to shared memory, which one timer reads
  * (`heartbeat_pages.ts`).
  */

@@ -28,6 +28,8 @@ export interface SupervisorOptions extends ScalingOptions {
   /** Returns the environment variables for a worker of a release. If it throws, the worker's start fails. */
   environmentOf?(service: string, release: ReleaseCode): Variables;
   leases?(): TaskLeases;
+  /** The packages of a service's releases in the cluster, the newest first; undefined while they are not known. */
+  readonly keptPackages?: (service: string) => readonly string[] | undefined;
   /** Whether another node has an instance of a service that answers. */
   isUpElsewhere?(service: string): boolean;
   /** Called after a service was reloaded from the store. */

@@ -18,6 +18,7 @@ import { ServiceErrors } from "./service_errors.ts";
 import { specOf } from "./stored_service_spec.ts";
 import { ProgressFollowers } from "./progress_followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
+import { KeptRoots } from "./kept_roots.ts";
 import { ListingConflicts } from "./listing_conflicts.ts";
 import { LostPortDetector } from "./lost_port_detector.ts";
 import { MachineStalls } from "./machine_stalls.ts";
@@ -76,6 +77,7 @@ export class Supervisor implements Supervision {
   readonly crashes = new RecentCrashes();
   readonly #starts: StartMonitor;
   readonly listings: ListingConflicts;
+  readonly roots: KeptRoots = new KeptRoots(this);
   readonly #queue: Effect[] = [];
   #isApplying = false;
   isEnding = false;
@@ -143,6 +145,7 @@ export class Supervisor implements Supervision {
     this.processes.adopt(id, pid, stored);
     this.stalls.watch(id.service);
     const known = this.deployed.release(id.service, release);
+    this.attempt(`keeping the files of ${id.service}`, () => this.roots.adopt(id, known?.package));
     const timeouts = timeoutsOf(known?.package ?? commandOf(pid).at(-1));
     this.apply(this.core.adopt({ id, release, species, pid, timeouts }, this.now()));
   }
@@ -164,7 +167,7 @@ export class Supervisor implements Supervision {
   /** Builds the spec of a service, and passes it to the core. */
   passSpec(service: StoredService): void {
     const spec = specOf(service, {
-      swap: this.listings.swapOf(service),
+      swap: this.roots.stopsFirst(service) ? "after" : this.listings.swapOf(service),
       isRole: this.deployed.isRole(service.name),
       blockOf: (release) =>
         this.imageWaits.blockOf(service.name, release) ?? this.hostPathWaits.blockOf(service.name, release) ??
@@ -190,6 +193,7 @@ export class Supervisor implements Supervision {
   #follow(name: string, service: StoredService | undefined): void {
     this.scaled.review(name);
     this.showFiles(name);
+    this.attempt(`removing old files of ${name}`, () => this.roots.prune(name));
     if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.passSpec(service);
     this.restarts.forget(name);
@@ -351,7 +355,9 @@ export class Supervisor implements Supervision {
     this.workers.ended(id, pid);
     this.pages.close(id);
     this.scaled.onExit(id.service, pid);
+    this.attempt(`freeing the files of ${id.service}`, () => this.roots.release(id));
     this.attempt("the end of a worker", () => reportExit(this, id, pid, status, upMs));
+    this.attempt(`removing old files of ${id.service}`, () => this.roots.onEnded(id.service));
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();
   }

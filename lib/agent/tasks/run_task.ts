@@ -62,7 +62,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   enterPackage(opened, process.env["CELL_INSTANCE"]!, runtime.sdk);
   const watcher = new TreeWatcher();
   const tree = watcher.addTree();
-  const container = await openContainer(opened, "task", warn);
+  const container = await openContainer(opened, order.isBeforeRelease ? "before_release" : "exec", warn);
   if (!container?.isShared) {
     await openTunnels(service, programSettings(opened.manifest), tree, { container, serveSite }, warn);
   }

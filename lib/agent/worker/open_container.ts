@@ -6,7 +6,7 @@ import { type Package, programSettings, serviceFiles } from "../../package/mod.t
 /** Opens the container of a package; undefined if it has no image. Throws like `Container.open`. */
 export async function openContainer(
   opened: Package,
-  purpose: "instance" | "task",
+  purpose: "instance" | "exec" | "before_release",
   log: (line: string) => void,
 ): Promise<Container | undefined> {
   const { manifest, manifest: { service } } = opened;
@@ -22,6 +22,7 @@ export async function openContainer(
     uses,
     peers,
     limits: manifest.capsid?.limits ?? {},
-    isTask: purpose === "task",
+    isTask: purpose !== "instance",
+    seesKeptFiles: purpose === "exec",
   }, log);
 }

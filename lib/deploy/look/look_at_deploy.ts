@@ -61,8 +61,8 @@ export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<
     },
     { intervalMs: POLL_MS },
   );
-  const isNews = ({ code, service }: DeployFinding): boolean =>
-    !plan.findings.some((told) => told.code === code && told.service === service);
+  const isNews = ({ service }: DeployFinding): boolean =>
+    !plan.findings.some((told) => told.code === "files-discarded" && told.service === service);
   const text = `could not find out whether anything has crashed: ${failure}`;
   return [
     ...crashFindings(looks, options.on),

@@ -7,5 +7,5 @@
  */
 export { HeldResults } from "./held_results.ts";
 export { LOOK_CODES, lookAtDeploy } from "./look_at_deploy.ts";
-export { askLooks, lookedOf } from "./node_looks.ts";
-export { warnOfUnsavedData } from "./unsaved_data.ts";
+export { askLooks, type Looked, lookedOf } from "./node_looks.ts";
+export { changesPackage, discardedFiles } from "./unsaved_data.ts";

@@ -28,8 +28,16 @@ export function lookedOf({ built: { service }, placement }: PreviewedRelease): L
   };
 }
 
+/** Which of the nodes that have a kept service are asked. */
+type Holders = "running" | "all";
+
 /** Asks each node once for all the services. Never throws. */
-export async function askLooks(agent: AgentClient, looked: readonly Looked[], sinceMs: number): Promise<Looks> {
+export async function askLooks(
+  agent: AgentClient,
+  looked: readonly Looked[],
+  sinceMs: number,
+  asking: Holders = "running",
+): Promise<Looks> {
   const services = looked.map(({ service }) => service);
   // The nodes get a length of time, because their clocks may differ from this one.
   const ask = async (one: AgentClient): Promise<ServiceLook[]> =>
@@ -38,7 +46,10 @@ export async function askLooks(agent: AgentClient, looked: readonly Looked[], si
     if (looked.every(({ where }) => where === "node")) {
       return { looks: (await ask(agent)).map((look) => ({ ...look, node: undefined })), failure: undefined };
     }
-    const [members, ...ids] = await Promise.all([agent.members(), ...looked.map((one) => nodeIdsOf(agent, one))]);
+    const [members, ...ids] = await Promise.all([
+      agent.members(),
+      ...looked.map((one) => nodeIdsOf(agent, one, asking)),
+    ]);
     const asked = members.filter(({ id, state }) => state === "alive" && ids.flat().includes(id));
     const answers = await askNodes(asked, ask, ANSWER_MS_MAX);
     const silent = answers.filter(({ error }) => error !== undefined && error.code !== "PERMISSION_DENIED");
@@ -51,8 +62,11 @@ export async function askLooks(agent: AgentClient, looked: readonly Looked[], si
   }
 }
 
-async function nodeIdsOf(agent: AgentClient, { service, where }: Looked): Promise<readonly string[]> {
+async function nodeIdsOf(agent: AgentClient, { service, where }: Looked, asking: Holders): Promise<readonly string[]> {
   if (typeof where !== "string") return where;
-  const holders = (await findKept(agent, service))?.holders ?? [];
-  return holders.filter(({ wanted, up }) => wanted > 0 || up > 0).map(({ nodeId }) => nodeId);
+  const kept = await findKept(agent, service);
+  // The cluster is about to take the service over, from whichever node has it.
+  if (kept === null && asking === "all") return (await agent.members()).map(({ id }) => id);
+  const holders = kept?.holders ?? [];
+  return holders.filter(({ wanted, up }) => asking === "all" || wanted > 0 || up > 0).map(({ nodeId }) => nodeId);
 }

@@ -1,12 +1,21 @@
-import { type Context, type DeployFinding, report } from "../model/mod.ts";
+import type { DeployPreview } from "../../service/agent_api/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
+import type { DeployFinding } from "../model/mod.ts";
 import { askLooks, type Looked, type NodeLook } from "./node_looks.ts";
 
-/** Warns of the data that running images have outside of their volumes, before their instances are replaced. */
-export async function warnOfUnsavedData(context: Context, looked: readonly Looked[]): Promise<void> {
-  if (looked.length === 0) return;
-  // A node that does not answer is no reason for a warning here: the change itself reports it.
-  const { looks } = await askLooks(context.agent, looked, performance.now());
-  for (const { code, service, text } of unsavedDataFindings(looks)) report(context, code, service, text);
+/** Whether a release has another package than the present one. An image then starts without the files of its root. */
+export function changesPackage({ changes }: Pick<DeployPreview, "changes">): boolean {
+  return changes.some(({ key, before }) => key === "package" && before !== null);
+}
+
+/** Finds the data that images have outside of their volumes, also while they are stopped or sleep. Never throws. */
+export async function discardedFiles(
+  agent: AgentClient,
+  looked: readonly Looked[],
+): Promise<{ findings: DeployFinding[]; failure: string | undefined }> {
+  if (looked.length === 0) return { findings: [], failure: undefined };
+  const { looks, failure } = await askLooks(agent, looked, performance.now(), "all");
+  return { findings: unsavedDataFindings(looks), failure };
 }
 
 /** Returns one finding for each service and folder. */

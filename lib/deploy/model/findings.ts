@@ -49,6 +49,7 @@ export const FINDING_LEVELS = {
   "author-unrecorded": "warning",
   "count-follows-load": "note",
   "database-kept": "warning",
+  "files-discarded": "question",
   "files-elsewhere": "warning",
   "files-found": "warning",
   "no-backup": "note",

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
-import { lookedOf, warnOfUnsavedData } from "../look/mod.ts";
+import { changesPackage, discardedFiles, lookedOf } from "../look/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
@@ -114,9 +114,25 @@ async function checkStopped(context: Context, { services, options }: Draft): Pro
   }
 }
 
-function checkUnsavedData(context: Context, { services }: Draft): Promise<void> {
-  const replaced = services.filter(({ action, built }) => action === "update" && programSettings(built.config).image);
-  return warnOfUnsavedData(context, replaced.map(lookedOf));
+/** Asks before a release discards the data that an image has outside of its volumes. */
+async function checkUnsavedData(context: Context, { services, options }: Draft): Promise<void> {
+  const replaced = services.filter(({ action, built, previews }) =>
+    action === "update" && previews.some(({ preview }) => {
+      if (preview === undefined) return false;
+      const change = preview.changes.find(({ key }) => key === "image");
+      const wasImage = change === undefined
+        ? programSettings(built.config).image !== undefined
+        : change.before !== null;
+      // A canary runs beside the old instances, and so cannot go on with their files.
+      return wasImage && (changesPackage(preview) || options.canary !== undefined);
+    })
+  );
+  const { findings, failure } = await discardedFiles(context.agent, replaced.map(lookedOf));
+  for (const { service, text } of findings) report(context, "files-discarded", service, text);
+  for (const { built: { service } } of failure === undefined ? [] : replaced) {
+    const text = `${service} may have data outside of its volumes, which this release would discard: ${failure}`;
+    report(context, "files-discarded", service, text);
+  }
 }
 
 async function checkNativeFiles(context: Context, { scope, target, packages, options }: Draft): Promise<void> {

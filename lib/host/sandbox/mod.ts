@@ -70,7 +70,7 @@ export { type InstalledPrograms, installedPrograms } from "./installed_programs.
 export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export * from "./running_sandbox_records.ts";
-export { removeTree } from "./remove_tree.ts";
+export { discardTree, removeTree } from "./remove_tree.ts";
 export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
 export { followPath, homePlaces, homeProblem, isWithin, resolvedPath } from "./allowed_path_checks.ts";

@@ -1,7 +1,7 @@
-import { lstatSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import { filledTemplates, plainVariables, toCellError, withSecrets } from "../../base/mod.ts";
-import { FIRST_FILE, type Launch, type ResourceLimits, USUAL_SUBNET } from "../../host/sandbox/mod.ts";
+import { filledTemplates, plainVariables, SECOND, toCellError, withSecrets } from "../../base/mod.ts";
+import { FIRST_FILE, type Launch, removeTree, type ResourceLimits, USUAL_SUBNET } from "../../host/sandbox/mod.ts";
 import { anonymousFile, ownsDevices, type ProcessEntry, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
 import { holdRoot } from "../store/mod.ts";
@@ -30,10 +30,13 @@ import { killInRoot, signalJoined, signalNamed, signalProgram } from "./containe
 import { canTakeTerminal, joinProcesses, recordRunningContainer } from "./running_container.ts";
 import { mentionsUsers, userHint } from "./user_hint.ts";
 import { kernelFileOptions } from "./kernel_files.ts";
+import { changesIn, linkPlace, placesIn, recordStart, type Start, takePlace } from "./kept_files.ts";
 import { DEFAULT_PATH } from "../format/mod.ts";
 import { leadToWorker, type WorkerPorts } from "./peer_network.ts";
 
 const HOSTNAME_LENGTH_MAX = 63;
+/** The assumed start time of a sidecar that starts again while its instance is ready. */
+const RESTART_MS = 5 * SECOND;
 /** Makes bubblewrap pid 1 and the owner of the terminal. As any other process, it would die of the user's Ctrl-C. */
 const TERMINAL_LAUNCHER: readonly string[] = ["unshare", "--pid", "--kill-child", "--mount-proc", "setsid", "--ctty"];
 
@@ -60,6 +63,8 @@ export interface ContainerSettings
   readonly limits: ResourceLimits;
   /** Whether the container runs a command of `cell exec` or `before_release`. */
   readonly isTask: boolean;
+  /** Whether a task sees the files that the last instance has written. Its own changes are never kept. @default false */
+  readonly seesKeptFiles?: boolean;
 }
 
 /** The root and the network in which a worker runs the programs of an image, one at a time. It starts none itself. */
@@ -75,7 +80,11 @@ export class Container {
   readonly #subnet: string;
   /** See `RootView.machineOptions`. */
   #machineOptions: readonly string[] = [];
-  #mounted: (RootView & Disposable) | undefined;
+  #mounted: RootView | undefined;
+  /** The instance's place in the kept folder, and this root's folder in it. */
+  #kept: { readonly place: string; readonly changes: string } | undefined;
+  /** The instance's roots that wait for it to be ready, with the times of their starts. All siblings share it. */
+  #starting = { isReady: false, sinceMs: new Map<string, number>() };
   /** Whether the last launch has started a program named `init`. */
   #isInit = false;
   #output: "none" | "other" | "about users" = "none";
@@ -108,12 +117,14 @@ export class Container {
     if (ownsDevices()) remountDevicesReadOnly();
     setUpNetwork(container.#subnet, order.hasOutbound, log);
     container.#machineOptions = kernelFileOptions(settings.limits);
-    await container.renewRoot();
+    const place = placeFor(order, settings);
+    container.#kept = place === undefined ? undefined : { place, changes: changesIn(place) };
+    await container.prepareStart();
     return container;
   }
 
   /**
-   * Returns the container of a sidecar, with the same network, volumes and variables. `renewRoot` gives it a root of its
+   * Returns the container of a sidecar, with the same network, volumes and variables. `prepareStart` gives it a root of its
    * own. A sidecar with an image has `own` settings in place of the program's.
    */
   sibling(name: string, own: ImageOverrides | undefined): Container {
@@ -121,6 +132,8 @@ export class Container {
     const order = { ...this.order, ...own && this.order.sidecars![name]! };
     const sibling = new Container(order, { ...this.settings, entrypoint, user, workdir }, this.log);
     sibling.#machineOptions = this.#machineOptions;
+    sibling.#kept = this.#kept && { ...this.#kept, changes: changesIn(this.#kept.place, name) };
+    sibling.#starting = this.#starting;
     const { HOST: _host, PORT: _port, ...ofUses } = this.addresses;
     Object.assign(sibling.addresses, ofUses);
     return sibling;
@@ -239,19 +252,48 @@ export class Container {
     return killInRoot(processes, this.#view().path).length === 0;
   }
 
-  /** Discards all changes outside of the volumes. No program may run. */
-  async renewRoot(): Promise<void> {
+  /** Mounts the root at the first call, and empties /dev/shm. No program may run. */
+  async prepareStart(): Promise<void> {
+    const fromMs = Date.now();
+    this.#mounted ??= await this.#mountRoot();
+    this.emptySharedMemory();
+    if (this.#kept === undefined || this.settings.isTask) return;
+    const { isReady, sinceMs } = this.#starting;
+    if (!isReady) sinceMs.set(this.#kept.changes, fromMs);
+    this.#record(this.#kept.changes, { fromMs, ...isReady && { untilMs: fromMs + RESTART_MS } });
+  }
+
+  /** Frees the memory that earlier programs have left in /dev/shm. No program may run. */
+  emptySharedMemory(): void {
+    const { sharedMemory } = this.#view();
+    for (const name of readdirSync(sharedMemory)) removeTree(join(sharedMemory, name));
+  }
+
+  /** Records that the instance has started, with its sidecars. The files that they write from now on may be data. */
+  markReady(): void {
+    this.#starting.isReady = true;
+    for (const [changes, fromMs] of this.#starting.sinceMs) this.#record(changes, { fromMs, untilMs: Date.now() });
+  }
+
+  #record(changes: string, start: Start): void {
+    try {
+      recordStart(changes, start);
+    } catch (error) {
+      this.log(`warn: recording the start of the container: ${toCellError(error).message}`);
+    }
+  }
+
+  #mountRoot(): Promise<RootView> {
     const { order: { root, scratchFolder, config, sidecars = {}, hostPaths }, settings } = this;
-    const used = this.#mounted;
-    this.#mounted = undefined;
-    used?.[Symbol.dispose]();
-    this.#mounted = await mountRoot({
+    return mountRoot({
       ...settings,
       imageRoot: root,
       sidecarRoots: Object.values(sidecars).map((one) => one.root),
       secrets: this.secrets,
       hostFolders: hostPaths?.folders,
       scratchFolder,
+      changes: this.#kept?.changes,
+      keepsChanges: !settings.isTask,
       user: settings.user ?? config.user,
       workdir: this.#workdir,
       settingsFiles: networkFiles(this.#subnet, this.#names()),
@@ -319,4 +361,13 @@ export class Container {
       hasMemoryLimit: this.settings.limits.memoryBytes !== undefined,
     };
   }
+}
+
+/** Returns the place in the kept folder whose files a container gets. An instance takes it for itself. */
+function placeFor({ keptFolder, scratchFolder }: ContainerOrder, settings: ContainerSettings): string | undefined {
+  if (keptFolder === undefined) return undefined;
+  if (settings.isTask) return settings.seesKeptFiles ? placesIn(keptFolder)[0] : undefined;
+  const place = takePlace(keptFolder);
+  linkPlace(scratchFolder, place);
+  return place;
 }

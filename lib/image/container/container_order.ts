@@ -21,8 +21,10 @@ export interface ContainerOrder extends OrderedImage {
   readonly sidecars?: { readonly [name: string]: OrderedImage };
   /** The service's variables and secrets. In the worker's own environment, `LD_PRELOAD` could run code. */
   readonly env: Readonly<Record<string, string>>;
-  /** An empty folder for the changes of the root. The agent removes it. */
+  /** An empty folder for mount points, and for the changes that a task makes. The agent removes it. */
   readonly scratchFolder: string;
+  /** See `keptFolderOf`. Without it, all changes go into the scratch folder. */
+  readonly keptFolder?: string;
   /** The path of bubblewrap. */
   readonly bubblewrap: string;
   readonly hasOutbound: boolean;

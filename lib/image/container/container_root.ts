@@ -1,4 +1,5 @@
 import {
+  existsSync,
   lstatSync,
   mkdirSync,
   mkdtempSync,
@@ -21,7 +22,8 @@ import {
   withSecrets,
 } from "../../base/mod.ts";
 import { hostFolderPlace, type HostPaths, isWithin, removeTree } from "../../host/sandbox/mod.ts";
-import { bindMount, freezeMounts, makeMountReadOnly, mountOverlay, unmount } from "../../host/sys/namespaces/mod.ts";
+import { bindMount, freezeMounts, makeMountReadOnly, mountOverlay } from "../../host/sys/namespaces/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
 import { chooseUser, type ContainerUser } from "./container_user.ts";
 import { type PinnedPath, pinPath } from "./pinned_path.ts";
@@ -38,6 +40,10 @@ export interface RootOptions {
   /** The images that fill a volume which `imageRoot` leaves empty. @default [] */
   readonly sidecarRoots?: readonly string[];
   readonly scratchFolder: string;
+  /** The folder with the changes that the root has had so far (`changesIn`). */
+  readonly changes: string | undefined;
+  /** Whether new changes go into `changes` too, and not into the scratch folder. */
+  readonly keepsChanges: boolean;
   readonly dataFolder: string;
   /** The folder of the packed files. It is mounted read-only. */
   readonly filesFolder: string;
@@ -64,30 +70,23 @@ export interface RootView {
   readonly devices?: HostPaths["devices"] | undefined;
 }
 
-/** Mounts a writable view of an image, with its volumes and packed files. Disposing of it discards all other changes. */
-export async function mountRoot(options: RootOptions): Promise<RootView & Disposable> {
+/** Mounts a writable view of an image, with its volumes and packed files. It lasts as long as the sandbox. */
+export async function mountRoot(options: RootOptions): Promise<RootView> {
+  const { imageRoot, changes, keepsChanges } = options;
   const scratch = mkdtempSync(`${options.scratchFolder}/`);
   const sharedMemory = mkdtempSync("/dev/shm/");
+  const earlier = changes === undefined || keepsChanges ? [] : [join(changes, "upper")].filter(existsSync);
+  const path = mountOverlay([...earlier, imageRoot], join(scratch, "root"), keepsChanges ? changes : undefined);
   const overlays: string[] = [];
   const overlay = (lower: string): string => {
-    overlays.push(mountOverlay(lower, join(scratch, String(overlays.length))));
+    overlays.push(mountOverlay([lower], join(scratch, String(overlays.length))));
     return overlays.at(-1)!;
   };
-  const path = overlay(options.imageRoot);
   const user = writeSystemFiles(path, options);
   await mountTargets(path, options, overlay);
   await explaining(`the working directory ${options.workdir}`, () => makeFolder(path, options.workdir));
-  for (const packed of overlays.slice(1)) makeMountReadOnly(packed);
-  return {
-    path,
-    sharedMemory,
-    user,
-    [Symbol.dispose](): void {
-      // A failure here must skip the removal, which would reach the volumes.
-      for (const point of overlays) unmount(point);
-      for (const folder of [scratch, sharedMemory]) removeTree(folder);
-    },
-  };
+  for (const packed of overlays) makeMountReadOnly(packed);
+  return { path, sharedMemory, user };
 }
 
 /** Runs before anything is mounted, so no other process can change the root. */
@@ -100,7 +99,11 @@ function writeSystemFiles(root: string, options: RootOptions): ContainerUser {
   const found = { passwd: readAccounts(root, "/etc/passwd"), group: readAccounts(root, "/etc/group") };
   const { user, accounts } = chooseUser(options.user, found, options.volumes);
   using etc = pinTarget(root, "/etc", "folder");
-  for (const [name, text] of Object.entries({ ...accounts, ...options.settingsFiles })) {
+  for (const name of ["passwd", "group"] as const) {
+    // The next start reads these again, so a power cut must not leave them empty.
+    if (accounts[name] !== found[name]) replaceFile(join(etc.path, name), Buffer.from(accounts[name], "latin1"), 0o644);
+  }
+  for (const [name, text] of Object.entries(options.settingsFiles)) {
     rmSync(join(etc.path, name), { recursive: true, force: true });
     writeFileSync(join(etc.path, name), text, { flag: "wx", encoding: "latin1" });
   }

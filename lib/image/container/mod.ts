@@ -12,6 +12,8 @@
  * **Docker is the specification.** `test/images/like_docker.story.ts` compares a container with podman's, and lists each
  * difference with its reason.
  *
+ * **Changes of the root outlast the worker** (`kept_files.ts`). Only another package starts with the image's files.
+ *
  * **Invariants.**
  * - The worker has capabilities and no seccomp filter. So it runs no code of the user, and the variables of the service
  *   reach it only as data (`container_order.ts`).
@@ -26,6 +28,7 @@
  *   Only s6-overlay insists on it.
  * - runc, crun or podman: each is one more thing to install, and podman costs 200 ms of CPU a start.
  */
+export { adoptPlace } from "./adopt_place.ts";
 export { Container } from "./container.ts";
 export { NAME_SERVER, type NameSources } from "./container_network.ts";
 export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./container_order.ts";
@@ -35,4 +38,5 @@ export { runTrialContainer, trialContainerProblem } from "./trial_container.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
 export { hostPathAbsence, pendingHostPaths } from "./host_path_presence.ts";
 export { changedHostPaths, resolveHostPaths } from "./host_paths.ts";
+export { containersFolder, keptFolderOf, placesIn, renewPlace, type Start, startsOf } from "./kept_files.ts";
 export { hasUserHint } from "./user_hint.ts";

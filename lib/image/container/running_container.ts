@@ -46,12 +46,20 @@ export function recordRunningContainer(scratchFolder: string, running: RunningCo
   writeFileSync(join(scratchFolder, RECORD), JSON.stringify(running));
 }
 
+/** Returns the record in a worker's scratch folder, and when it was written. Undefined if its program is not ready. */
+export function readRunningContainer(
+  scratchFolder: string,
+): { readonly running: RunningContainer; readonly readyAtMs: number } | undefined {
+  const path = join(scratchFolder, RECORD);
+  return jsonIfReadable(path, (running: RunningContainer) => ({ running, readyAtMs: statSync(path).mtimeMs }));
+}
+
 /** Returns the container of a worker, with its first process. Undefined if its program is not ready, or has ended. */
 export function findRunningContainer(
   plan: SandboxPlan,
   workerPid: number,
 ): { readonly running: RunningContainer; readonly init: ProcessEntry } | undefined {
-  const running = jsonIfReadable(join(temporaryFolderOf(plan.ownFolder), RECORD), (read: RunningContainer) => read);
+  const running = readRunningContainer(temporaryFolderOf(plan.ownFolder))?.running;
   const init = running && initInRoot(`/proc/${workerPid}/root${running.view.path}`);
   return running && init && { running, init };
 }

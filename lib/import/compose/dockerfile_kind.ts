@@ -51,7 +51,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   if (!hasData) {
     notes.mention(
       marker,
-      "it has no VOLUME. Files that the program writes are lost at each start, unless you add below [cell]",
+      "it has no VOLUME. Files that the program writes are lost at each release, unless you add below [cell]",
       'volumes = ["/data"]',
     );
   }

@@ -18,7 +18,10 @@ const MEANINGS: readonly [keys: RegExp, meaning: string, isEssential?: true][] =
   ],
   [/^(?:mem|cpu|oom_|blkio_|ulimits$|sysctls$|shm_size$)/, "the node's defaults apply"],
   [/^(?:cap_drop|security_opt|group_add)$/, "an image always runs in Cell's sandbox, as one user without capabilities"],
-  [/^(?:read_only|tmpfs)$/, "the image's files are writable, and changes outside of volumes are lost at each start"],
+  [
+    /^(?:read_only|tmpfs)$/,
+    "the image's files are writable, and changes outside of volumes stay on disk until a release",
+  ],
   [/^(?:labels|label_file|annotations)$/, "nothing reads them, so a proxy's routes and logins in them do not apply"],
   [/^healthcheck$/, "Cell runs the check of a service's program, and none of a sidecar or a job"],
   [/^stop_(?:signal|grace_period)$/, "a sidecar has no such setting of its own"],

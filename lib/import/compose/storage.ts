@@ -141,7 +141,7 @@ function storageOf(context: Context, service: Service): Storage {
     ) {
       notes.mention(
         entry.at,
-        `${subject} is no volume, so that each release has the files of its own image. Changes there are lost at each start`,
+        `${subject} is no volume, so that each release has the files of its own image. Changes there are lost at a release`,
       );
     } else {
       const definition = root.get("volumes").get(source);
@@ -178,7 +178,7 @@ function noteUnhiddenFiles({ notes, project }: Context, service: Service, volume
   }
 }
 
-/** Docker keeps a database outside of all volumes until the container is replaced. Cell would lose it at each start. */
+/** Docker keeps a database outside of all volumes until the container is replaced. In a volume it also gets copies. */
 function addServerFolder({ server, env, entry }: Service, volumes: readonly Volume[], storage: Storage): void {
   const path = (server?.port === POSTGRES_PORT ? env.get("PGDATA")?.text : volumes.length === 0 && server?.volume) ||
     "";

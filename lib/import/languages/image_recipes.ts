@@ -21,7 +21,7 @@ export function imageRecipes(
     http: { port: ports.find(isHttpPort) },
     data: volumes,
     todos: when(volumes.length === 0, {
-      text: "it has no VOLUME. Files that a process writes are lost at each start, unless you add below its [cell]",
+      text: "it has no VOLUME. Files that a process writes are lost at each release, unless you add below its [cell]",
       lines: ['volumes = ["/data"]'],
       at: file,
       isEssential: false,

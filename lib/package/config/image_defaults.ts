@@ -114,7 +114,7 @@ function checkCopiedData(written: ServiceConfig, volumes: readonly string[]): st
   if (volumes.length === 0) {
     const problem =
       `[cell.data] copies only volumes, and ${programSettings(written).image!.reference} has no volume, ` +
-      'so its files are lost at each start. Name the folders of its data below [cell], as in volumes = ["/data"]';
+      'so none of its files are copied. Name the folders of its data below [cell], as in volumes = ["/data"]';
     if (written.settings?.[IMAGE_KEYS.volumes.path] === undefined) throw new CellError("INVALID_ARGUMENT", problem);
     return [problem];
   }
@@ -126,7 +126,7 @@ function checkCopiedData(written: ServiceConfig, volumes: readonly string[]): st
 
 /**
  * Adds the image's volumes to the written ones, as Docker does. Otherwise a volume for a database's dumps would leave the
- * database itself in the root, which each start discards.
+ * database itself in the root, which each release discards.
  */
 function allVolumes({ reference, volumes: written, mounts }: ImageSettings, defaults: ImageDefaults): string[] {
   const { type } = IMAGE_KEYS.volumes;

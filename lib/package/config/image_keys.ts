@@ -153,7 +153,7 @@ export const IMAGE_KEYS = {
   volumes: cellKey("cell.volumes", "0.3.0", VOLUMES, {
     unset: "the image's",
     doc: "Folders to keep in the data folder, besides the image's volumes. `[]` keeps none, not even the image's. " +
-      "All other changes of files are lost at the next start.",
+      "Other changes of files last until a release changes the service.",
   }),
   mounts: cellKey("cell.mounts", (mounts) => hostMountsIn(mounts).length > 0 ? "0.4.0" : "0.3.0", MOUNTS, {
     doc: "Files and folders that a deploy packs, by their path in the image. They are read-only there. " +

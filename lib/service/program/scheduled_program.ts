@@ -37,7 +37,7 @@ export function scheduledProgram(
   const run = async (): Promise<void> => {
     const { id, scheduledAt } = currentCall()?.event ?? {};
     const env = { CELL_EVENT_ID: id ?? "", CELL_SCHEDULED_AT: new Date(scheduledAt ?? Date.now()).toISOString() };
-    await container?.renewRoot();
+    container?.emptySharedMemory();
     const child = current = new ChildProgram({ ...options, env });
     // Ignore the call's abort signal, so that a restart of the agent does not interrupt the run.
     const how = await answerWithin(child.ended, timeoutMs);

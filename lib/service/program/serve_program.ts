@@ -38,6 +38,7 @@ export async function serveProgram(
   options: ProgramOptions,
 ): Promise<ServedProgram> {
   const started = await startProgram(claim.name, options, log);
+  options.container?.markReady();
   const monitor = new ProgramMonitor(claim, started, options, serving, log);
   const service = await serve(schema, started.handlers, claim, log, { ...serving, program: monitor });
   monitor.watch(service);

@@ -130,7 +130,7 @@ export class Sidecar {
     this.#child = undefined;
   }
 
-  /** Runs the command in a new root, and resolves to a description of its end. */
+  /** Runs the command, and resolves to a description of its end. */
   async #run(): Promise<string> {
     const { written } = this;
     this.#startedAtMs = performance.now();
@@ -140,7 +140,7 @@ export class Sidecar {
       kill: () => container.kill(tree.descendants()),
     };
     try {
-      await container.renewRoot();
+      await container.prepareStart();
       if (this.#isStopping) return "its instance stops";
       const own = "image" in written
         ? { command: container.withEntrypoint(written.command ?? []), stopSignal: container.stopSignal }

@@ -15,7 +15,6 @@ const NUMBERS = {
   socket: [41, 198],
   socketpair: [53, 199],
   mount: [165, 40],
-  umount2: [166, 39],
   syncfs: [306, 267],
   mount_setattr: [442, 442],
   move_mount: [429, 429],

@@ -1,14 +1,6 @@
 /** Mounts and routes for a process that is root in namespaces of its own, and the namespaces of others. Only on Linux. */
 export { remountDevicesReadOnly } from "../confinement/read_only_devices.ts";
-export {
-  bindMount,
-  freezeMounts,
-  makeMountReadOnly,
-  mountKernelFiles,
-  mountOverlay,
-  mountProc,
-  unmount,
-} from "./mounts.ts";
+export { bindMount, freezeMounts, makeMountReadOnly, mountKernelFiles, mountOverlay, mountProc } from "./mounts.ts";
 export { namespaceAt, namespaceOf, openAllNamespaces, openNamespace, openOwnerOfNamespace } from "./namespace_files.ts";
 export { addLocalAddress, allowLowPorts, allowPings, rejectRoute } from "./network_setup.ts";
 export { addLocalRoute, addRedirects, originalDestination } from "./redirects.ts";

@@ -12,7 +12,6 @@ const MS_REMOUNT = 32;
 const MS_BIND = 4096;
 const MS_REC = 16384;
 const MS_PRIVATE = 0x40000;
-const MNT_DETACH = 2;
 const AT_FDCWD = -100;
 const AT_RECURSIVE = 0x8000;
 
@@ -35,20 +34,21 @@ export function mountKernelFiles(type: "sysfs" | "cgroup" | "cgroup2", point: st
 }
 
 /**
- * Mounts a writable view of `lower` below the new folder `scratch`, which takes all changes. Returns the view's path.
- * The changes are never synced. Needs Linux 5.11.
+ * Mounts a writable view of the `lowers`, the topmost first, below the new folder `scratch`. Returns the view's path.
+ * The changes go into `upper` of the folder `kept`, which a later overlay may use again. Without `kept` they go into
+ * `scratch`, and are never synced. Needs Linux 5.11.
  */
-export function mountOverlay(lower: string, scratch: string): string {
-  const upper = join(scratch, "upper");
-  const work = join(scratch, "work");
+export function mountOverlay(lowers: readonly string[], scratch: string, kept?: string): string {
+  const upper = join(kept ?? scratch, "upper");
+  const work = join(kept ?? scratch, "work");
   const view = join(scratch, "view");
   for (const folder of [upper, work, view]) mkdirSync(folder, { recursive: true });
   using files = new DisposableStack();
   // The options name descriptors, because commas and colons in a path would separate them.
   const named = (path: string): string => `/proc/self/fd/${files.adopt(openSync(path, "r"), closeSync)}`;
-  const options = cString(
-    `userxattr,volatile,lowerdir=${named(lower)},upperdir=${named(upper)},workdir=${named(work)}`,
-  );
+  const folders = `lowerdir=${lowers.map(named).join(":")},upperdir=${named(upper)},workdir=${named(work)}`;
+  // With an index, the kernel refuses kept changes after their image was unpacked anew.
+  const options = cString(`userxattr,index=off,${kept === undefined ? "volatile," : ""}${folders}`);
   systemCall(
     `mounting an overlay at ${view}`,
     "mount",
@@ -83,9 +83,4 @@ export function freezeMounts(point: string): void {
 /** Shows `source` at `target`, with the mounts below it. The new mount is read-only if the mount of `source` is. */
 export function bindMount(source: string, target: string): void {
   systemCall("making a bind mount", "mount", cString(source), cString(target), 0, MS_BIND | MS_REC);
-}
-
-/** Detaches a mount, and all mounts below it. */
-export function unmount(point: string): void {
-  systemCall(`unmounting ${point}`, "umount2", cString(point), MNT_DETACH);
 }
