@@ -74,7 +74,7 @@ async function showStatus(json: boolean): Promise<void> {
 function deadCommand(): AnyCommand {
   return createSubcommand("dead", "list the events that were given up, or show one", {
     description:
-      "List the dead letters: events that a handler refused, or that failed in every retry. They stay 7 days.",
+      "List the dead letters: events that a handler refused, or that failed in every retry. They stay until you retry or drop them.",
     examples: [["cell events dead", "all, oldest first"], [
       "cell events dead ID",
       "one, with its value and whole error",

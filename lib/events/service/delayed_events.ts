@@ -75,6 +75,7 @@ export class DelayedEvents {
         const { journal, ...event } = one;
         const { publishedAtMs = Date.now(), isReplay = false } = journal ?? {};
         if (!isReplay) assertClockSet(publishedAtMs);
+        this.hub.store.assertRoomForDead();
         const origin = { publishedAtMs, publisher, hasCopies: journal !== undefined, isNew: !isReplay };
         const row = { ...event, ...origin, handlers: handlers.join() };
         if (!this.hub.core.has(one.id)) rows.push(row);

@@ -64,6 +64,7 @@ export class EventsService implements EventsApi {
       const jobs = jobsFor(this.hub.syncer.registry, event, valueOf);
       const publisher = currentCall()?.caller.service;
       if (jobs.length > 0) {
+        this.hub.store.assertRoomForDead();
         await this.hub.add({
           id,
           publishedAtMs: this.#nextPublishedAtMs(),

@@ -1,15 +1,10 @@
 import { Database } from "bun:sqlite";
 import { closeSync, openSync } from "node:fs";
-import { MIB, MINUTE } from "../../base/mod.ts";
+import { MIB } from "../../base/mod.ts";
 import type { StoreChange, StoredJob, WaitingEvent } from "../core/mod.ts";
 import { DELAYED_TABLES, DelayedTable } from "./delayed_table.ts";
 import { BundledTable } from "./bundled_table.ts";
 
-/** A dead letter is kept this long. */
-export const DEAD_MS_MAX = 7 * 24 * 60 * MINUTE;
-/** The limits on the number and the total bytes of dead letters. Beyond them, the oldest are deleted early. */
-export const DEAD_LETTERS_MAX = 1_000_000;
-export const DEAD_BYTES_MAX = 1024 * MIB;
 /** One page has at most this many dead letters or events, and ends after this many bytes of payloads. */
 export const PAGE_ROWS_MAX = 1000;
 export const PAGE_BYTES_MAX = 2 * MIB;
@@ -45,6 +40,23 @@ const FORMAT = UPGRADES.length;
 const ADDITIONS = DELAYED_TABLES + DEAD_BY_TIME;
 /** The highest database format that this version opens. Format 3 is format 2 plus the tables in `ADDITIONS`. */
 const FORMAT_MAX = 3;
+
+/** Keeps the size of the dead letters in memory, so that checking their bound reads none of them. */
+const DEAD_SIZE = `
+  PRAGMA temp_store = MEMORY;
+  PRAGMA recursive_triggers = ON; -- Otherwise a row that INSERT OR REPLACE deletes fires no trigger.
+  CREATE TEMP TABLE dead_size AS SELECT count(*) AS letters, total(length(payload)) AS bytes FROM dead;
+  CREATE TEMP TRIGGER dead_added AFTER INSERT ON main.dead
+    BEGIN UPDATE dead_size SET letters = letters + 1, bytes = bytes + length(NEW.payload); END;
+  CREATE TEMP TRIGGER dead_removed AFTER DELETE ON main.dead
+    BEGIN UPDATE dead_size SET letters = letters - 1, bytes = bytes - length(OLD.payload); END;
+`;
+
+/** The number of a node's dead letters, and the bytes of their payloads. */
+export interface DeadSize {
+  readonly letters: number;
+  readonly bytes: number;
+}
 
 /** A dead letter: an event whose delivery to one handler has failed permanently. */
 export interface DeadRow {
@@ -95,6 +107,7 @@ export class EventDatabase {
       if (format < FORMAT) database.transaction(() => database.run(upgrade))();
       const hasAdditions = database.query("SELECT 1 FROM sqlite_schema WHERE name = 'delayed'").get() !== null;
       if (!hasAdditions) database.transaction(() => database.run(ADDITIONS))();
+      database.run(DEAD_SIZE);
     } catch (error) {
       database.close();
       throw error;
@@ -110,9 +123,14 @@ export class EventDatabase {
     return events.map((event) => ({ ...event, jobs: jobs.get(event.sequence) ?? [] }));
   }
 
-  /** Writes all changes or none, with one flush of the disk. */
-  commit(changes: readonly StoreChange[]): void {
+  /** Writes all changes or none, with one flush of the disk. Returns the size of the dead letters afterwards. */
+  commit(changes: readonly StoreChange[]): DeadSize {
     this.#database.transaction(() => changes.forEach((change) => this.#apply(change))).immediate();
+    return this.deadSize();
+  }
+
+  deadSize(): DeadSize {
+    return this.#database.query("SELECT letters, bytes FROM dead_size").get() as DeadSize;
   }
 
   deadCounts(): { handler: string; dead: number }[] {
@@ -187,24 +205,14 @@ export class EventDatabase {
 
   /** Deletes the dead letters of a handler, and returns their number. */
   dropDeadOf(handler: string): number {
-    return this.#run("DELETE FROM dead WHERE handler = ?", handler);
+    const before = this.deadSize().letters;
+    this.#run("DELETE FROM dead WHERE handler = ?", handler);
+    return before - this.deadSize().letters;
   }
 
-  /**
-   * Deletes old dead letters and releases free database pages. Returns how many letters were deleted early because of
-   * the limits.
-   */
-  sweep(nowMs: number, lettersMax = DEAD_LETTERS_MAX, bytesMax = DEAD_BYTES_MAX): number {
-    this.#run("DELETE FROM dead WHERE diedAtMs < ?", nowMs - DEAD_MS_MAX);
-    const early = this.#run(
-      `DELETE FROM dead WHERE rowid <= (SELECT max(place) FROM (
-        SELECT rowid AS place, count(*) OVER newer AS letters, sum(length(payload)) OVER newer AS bytes FROM dead
-        WINDOW newer AS (ORDER BY rowid DESC)) WHERE letters > ? OR bytes > ?)`,
-      lettersMax,
-      bytesMax,
-    );
+  /** Gives the database's free pages back to the file system. */
+  shrink(): void {
     this.#database.run("PRAGMA incremental_vacuum");
-    return early;
   }
 
   /** Calls a method of `DelayedTable`. */
@@ -254,8 +262,7 @@ export class EventDatabase {
     }
   }
 
-  /** Returns the number of changed rows. */
-  #run(sql: string, ...values: (string | number | Uint8Array | null)[]): number {
-    return this.#database.query(sql).run(...values).changes;
+  #run(sql: string, ...values: (string | number | Uint8Array | null)[]): void {
+    this.#database.query(sql).run(...values);
   }
 }

@@ -6,7 +6,7 @@ import { type CellError, MIB } from "../../base/mod.ts";
 import { eachInFolder, thrownBy } from "../../base/testing/mod.ts";
 import type { StoreChange } from "../core/mod.ts";
 import { EventStore, UNWRITTEN_BYTES_MAX } from "./event_store.ts";
-import { DEAD_MS_MAX, EventDatabase } from "./event_database.ts";
+import { EventDatabase } from "./event_database.ts";
 
 let path: string;
 eachInFolder((folder) => void (path = join(folder, "events.db")));
@@ -60,14 +60,26 @@ test("an event stays until its last handler is done, and a dead letter until it 
   database.close();
 });
 
-test("dead letters go after 7 days, and the oldest go sooner beyond their bounds", () => {
+test("dead letters stay whatever their age, and at their bound the store takes no new events", async () => {
   const database = new EventDatabase(path);
-  database.commit([1, 2, 3, 4, 5].flatMap((sequence) => [add(sequence), dead(sequence, sequence)]));
-  const left = () => database.dead(null).map(({ diedAtMs }) => diedAtMs);
-  expect([database.sweep(DEAD_MS_MAX + 2), left()]).toEqual([0, [5, 4, 3, 2]]);
-  expect([database.sweep(0, 3), left()]).toEqual([1, [5, 4, 3]]);
-  expect([database.sweep(0, 3, 1), left()]).toEqual([2, [5]]);
+  database.commit([1, 2, 3].flatMap((sequence) => [add(sequence), dead(sequence, 0)]));
   database.close();
+  const store = new EventStore(path, expect.unreachable, () => {});
+  await store.load();
+  expect(await store.dead(null)).toHaveLength(3);
+  const bound = { letters: 3, bytes: 100 };
+  const full = { code: "RESOURCE_EXHAUSTED", retryable: true };
+  expect(thrownBy(() => store.assertRoomForDead(bound))).toMatchObject(full);
+  await store.drop("id-1");
+  await store.putDead(await store.dead("id-2"));
+  store.assertRoomForDead(bound);
+  expect(await store.dropDeadOf("h")).toBe(2);
+  await written(store, add(4, ["h"], new Uint8Array(bound.bytes)));
+  await written(store, dead(4));
+  expect(thrownBy(() => store.assertRoomForDead(bound))).toMatchObject(full);
+  await written(store, { ...add(4), isRevived: true });
+  store.assertRoomForDead(bound);
+  await store.close();
 });
 
 test("the first event makes the file, changes of one turn share a flush, and the next store finds them", async () => {

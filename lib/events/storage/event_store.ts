@@ -4,7 +4,7 @@ import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../..
 import type { EventJournal, StoreChange, WaitingEvent } from "../core/mod.ts";
 import type { BundledTable, StreamCounts } from "./bundled_table.ts";
 import type { DelayedTable } from "./delayed_table.ts";
-import type { DeadPage, DeadRow, StoredTotals } from "./event_database.ts";
+import type { DeadPage, DeadRow, DeadSize, StoredTotals } from "./event_database.ts";
 import { DatabaseThreadClient } from "./database_thread_client.ts";
 
 /** The delay before a non-urgent change is written, unless the write of a new event flushes it sooner. */
@@ -17,9 +17,10 @@ const BATCH_BYTES_MAX = 2 * MIB;
 const CACHED_BYTES_MAX = 16 * MIB;
 /** Publishing fails while this many bytes of events wait to be written. */
 export const UNWRITTEN_BYTES_MAX = 64 * MIB;
-/** The interval between sweeps of old dead letters. `BUSY_SWEEP_MS` applies when new letters have arrived. */
-const SWEEP_MS = 60 * MINUTE;
-const BUSY_SWEEP_MS = 1 * MINUTE;
+/** Publishing fails while the node has this many dead letters, or this many bytes of them. */
+export const DEAD_SIZE_MAX: DeadSize = { letters: 1_000_000, bytes: 1024 * MIB };
+/** The interval at which the database's free pages go back to the file system. */
+const SHRINK_MS = 60 * MINUTE;
 
 interface Write {
   readonly change: StoreChange;
@@ -48,8 +49,8 @@ export class EventStore implements EventJournal {
    */
   #unusable: CellError | undefined;
   #lastProblem = "";
-  #sweeper: ReturnType<typeof setInterval> | undefined;
-  #sweepDueMs = 0;
+  #shrinker: ReturnType<typeof setInterval> | undefined;
+  #dead: DeadSize = { letters: 0, bytes: 0 };
   #isClosed = false;
 
   /** `onWritten` is called after each transaction, following the `then` callbacks of its changes. */
@@ -66,8 +67,8 @@ export class EventStore implements EventJournal {
     try {
       const { path } = this.#database;
       if (statSync(path).size === 0) this.log(`warn: ${path} is empty: any events and dead letters in it are lost`);
-      const events = await this.#database.ask("waiting");
-      await this.#sweep();
+      const events = await this.#readWaiting();
+      await this.#startShrinking();
       return events;
     } catch (error) {
       this.#onLoadFailed(error, onLate);
@@ -88,6 +89,21 @@ export class EventStore implements EventJournal {
     throw new CellError("RESOURCE_EXHAUSTED", message, { retryable: true });
   }
 
+  /**
+   * Throws RESOURCE_EXHAUSTED while the dead letters are at their bound. Cell deletes none by itself, so only refusing new
+   * events keeps them from filling the disk.
+   */
+  assertRoomForDead({ letters: lettersMax, bytes: bytesMax }: DeadSize = DEAD_SIZE_MAX): void {
+    const { letters, bytes } = this.#dead;
+    if (letters < lettersMax && bytes < bytesMax) return;
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `this node has ${letters} dead letters of ${Math.round(bytes / MIB)} MiB, and keeps at most ${lettersMax} or ` +
+        `${Math.round(bytesMax / MIB)} MiB. Retry or drop them: see cell events dead`,
+      { retryable: true },
+    );
+  }
+
   write(change: StoreChange, then?: (error?: CellError) => void): void {
     this.#queue.push({ change, then });
     if (change.kind === "add") {
@@ -98,7 +114,6 @@ export class EventStore implements EventJournal {
     }
     const cached = this.#cache.get(change.sequence);
     if (change.kind !== "retry" && cached !== undefined && --cached.jobs === 0) this.#uncache(change.sequence);
-    if (change.kind === "dead") this.#sweepDueMs = Math.min(this.#sweepDueMs, performance.now() + BUSY_SWEEP_MS);
     this.#writeAfter(BATCH_DELAY_MS);
   }
 
@@ -143,22 +158,21 @@ export class EventStore implements EventJournal {
 
   /** See `EventDatabase.putDead`. */
   async putDead(letters: readonly DeadRow[]): Promise<void> {
-    await this.#database.ask("putDead", letters);
+    await this.#thenMeasureDead(this.#database.ask("putDead", letters));
     this.onWritten();
-    await this.#sweep();
   }
 
   async deleteDead(letters: readonly DeadRow[]): Promise<void> {
-    await this.#database.ask("deleteDead", letters.map(({ id, handler }) => ({ id, handler })));
+    await this.#thenMeasureDead(this.#database.ask("deleteDead", letters.map(({ id, handler }) => ({ id, handler }))));
   }
 
   /** See `EventDatabase.drop`. */
   async drop(id: string): Promise<string[]> {
-    return this.#exists ? await this.#database.ask("drop", id) : [];
+    return this.#exists ? await this.#thenMeasureDead(this.#database.ask("drop", id)) : [];
   }
 
   async dropDeadOf(handler: string): Promise<number> {
-    return this.#exists ? await this.#database.ask("dropDeadOf", handler) : 0;
+    return this.#exists ? await this.#thenMeasureDead(this.#database.ask("dropDeadOf", handler)) : 0;
   }
 
   /**
@@ -203,13 +217,23 @@ export class EventStore implements EventJournal {
     await this.flushed();
     this.#queue = [];
     clearTimeout(this.#timer);
-    clearInterval(this.#sweeper);
+    clearInterval(this.#shrinker);
     this.#reader?.close();
     await this.#database.close();
   }
 
   get #exists(): boolean {
     return existsSync(this.#database.path);
+  }
+
+  #readWaiting(): Promise<WaitingEvent[]> {
+    return this.#thenMeasureDead(this.#database.ask("waiting"));
+  }
+
+  async #thenMeasureDead<Result>(request: Promise<Result>): Promise<Result> {
+    const result = await request;
+    this.#dead = await this.#database.ask("deadSize");
+    return result;
   }
 
   #onLoadFailed(error: unknown, onLate: (events: WaitingEvent[]) => void): void {
@@ -220,13 +244,13 @@ export class EventStore implements EventJournal {
 
   async #loadAgain(onLate: (events: WaitingEvent[]) => void): Promise<void> {
     if (this.#isClosed) return;
-    const events = await this.#database.ask("waiting").catch((error) => this.#onLoadFailed(error, onLate));
+    const events = await this.#readWaiting().catch((error) => this.#onLoadFailed(error, onLate));
     if (events === undefined || this.#isClosed) return;
     this.#unusable = undefined;
     this.#lastProblem = "";
     this.log(`events: ${this.#database.path} can be read again, and ${events.length} wait in it`);
     onLate(events);
-    await this.#sweep();
+    await this.#startShrinking();
   }
 
   /** Reads a payload on the main thread. In WAL mode, a reader does not wait for the writer. */
@@ -251,7 +275,8 @@ export class EventStore implements EventJournal {
     this.#timer = undefined;
     this.#isWriting = true;
     const batch = this.#takeBatch();
-    const error = await this.#database.ask("commit", batch.map(({ change }) => change)).catch(toCellError) ?? undefined;
+    const error = await this.#database.ask("commit", batch.map(({ change }) => change))
+      .then((dead) => void (this.#dead = dead), toCellError);
     this.#isWriting = false;
     this.#settle(batch, error);
     this.onWritten();
@@ -289,7 +314,7 @@ export class EventStore implements EventJournal {
       if (this.#cachedBytes <= CACHED_BYTES_MAX || !isWritten) break;
       this.#uncache(sequence);
     }
-    if (error === undefined && this.#sweeper === undefined) void this.#sweep();
+    if (error === undefined) void this.#startShrinking();
   }
 
   #uncache(sequence: number): void {
@@ -297,16 +322,11 @@ export class EventStore implements EventJournal {
     this.#cache.delete(sequence);
   }
 
-  async #sweep(): Promise<void> {
-    this.#sweeper ??= setInterval(() => void this.#sweep(), BUSY_SWEEP_MS).unref();
-    if (performance.now() < this.#sweepDueMs) return;
-    this.#sweepDueMs = performance.now() + SWEEP_MS;
-    try {
-      const early = await this.#database.ask("sweep", Date.now());
-      if (early > 0) this.log(`warn: deleted the ${early} oldest dead letters: a node keeps a million, or 1 GiB`);
-    } catch (error) {
-      this.#logOnce(error);
-    }
+  async #startShrinking(): Promise<void> {
+    if (this.#shrinker !== undefined) return;
+    const shrink = (): Promise<void> => this.#database.ask("shrink").catch((error) => this.#logOnce(error));
+    this.#shrinker = setInterval(shrink, SHRINK_MS).unref();
+    await shrink();
   }
 
   #logOnce(error: unknown): void {

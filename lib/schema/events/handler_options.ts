@@ -34,7 +34,7 @@ export const EVENT_NAME = /^[A-Za-z][A-Za-z0-9._-]{0,127}$/;
 export const EVENT_NAME_RULE = "a name of 1 to 128 letters, digits, dots, hyphens and underscores, a letter first";
 /** The maximum number of entries of `only` and `ranges`, which are sent to every node. */
 export const LIST_LENGTH_MAX = 1024;
-/** The maximum number of retries. At five minutes each, they take most of the week for which a dead letter is kept. */
+/** The maximum number of retries. At five minutes each, they take half a week. */
 export const RETRIES_MAX = 1000;
 /** The cores that the words of `needs.cpu` stand for. */
 const CORES: { readonly [level in Level]: number } = { low: 0.1, medium: 0.5, high: 1, critical: 2 };
