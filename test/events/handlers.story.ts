@@ -240,3 +240,29 @@ test("a need above the service's own limit is refused", async () => {
   expect(exit).toBe(1);
   expect(stderr).toContain("tight.ts:6:3: aave: needs.memory is 129 MB, and [cell.capsid] memory allows 128 MB");
 });
+
+test("no instance repeats an event while a handler outlasts its timeout, and one that hangs is replaced first", async () => {
+  const source = `import { context, method } from "cell";
+export const slow = method({ on: "slow-work", timeoutMs: 100 }, async () => {
+  console.log("slow " + context().event!.attempt);
+  await Bun.sleep(3_000);
+});
+export const hung = method({ on: "hung-work", timeoutMs: 100 }, async () => {
+  console.log("hung " + context().event!.attempt);
+  while (context().event!.attempt === 1) console.log("still hung"), await Bun.sleep(200);
+});`;
+  await node.deploy("overtime", source, ["--instances", "2"]);
+  for (const event of ["slow-work", "hung-work"]) await node.ok(["publish", event]);
+  const isDone = async (handler: string): Promise<boolean> => {
+    const status = await statusOf(handler);
+    return status?.waiting === 0 && status.running === 0 && status.dead === 0;
+  };
+  await until(
+    async () => await isDone("overtime.slow") && await isDone("overtime.hung"),
+    "both events to be done",
+    60_000,
+  );
+  const { stdout } = await node.ok(["logs", "overtime", "-n", "1000"]);
+  expect(stdout.match(/slow \d/g)).toEqual(["slow 1"]);
+  expect(stdout.match(/still hung|hung \d/g)!.at(-1)).toBe("hung 2");
+});

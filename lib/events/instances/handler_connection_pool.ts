@@ -1,4 +1,4 @@
-import { SECOND, toCellError } from "../../base/mod.ts";
+import { holdsWithin, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
 import { type Delivery, type EventCore, INTERRUPTED, type Outcome, type Party, plainOutcome } from "../core/mod.ts";
@@ -95,8 +95,16 @@ export class HandlerConnectionPool {
     if (connection?.client === undefined) return plainOutcome("returned");
     const { outcome, stuckMs } = await connection.client.deliver(delivery);
     if (this.#isClosed) return outcome;
-    if (connection.isDismissed && mayFollowFromEnd(outcome)) return INTERRUPTED;
+    const isInterrupted = connection.isDismissed && mayFollowFromEnd(outcome);
     if (stuckMs !== undefined) this.#guard.onStuck(connection, delivery, stuckMs);
+    // The call has ended before its handler. The next attempt would run beside that handler until the process ends.
+    const stillRuns = outcome.result === "crashed"
+      ? isInterrupted
+      : outcome.result === "failed" && stuckMs !== undefined;
+    if (stillRuns) {
+      await holdsWithin(Infinity, () => this.#isClosed || !succeeds(() => process.kill(connection.pid, 0)));
+    }
+    if (isInterrupted) return INTERRUPTED;
     this.#guard.onOutcome(connection, delivery, outcome);
     return outcome;
   }

@@ -57,8 +57,8 @@ export class InstanceConnection {
   }
 
   /**
-   * Calls the handler and returns the outcome. `stuckMs` is how long abandoned handlers have blocked this delivery
-   * (`EventSequencer.stuckMs`).
+   * Calls the handler and returns the outcome. `stuckMs` is the time since the timeout of a handler that still runs:
+   * this delivery's own, or one that has kept it from starting (`EventSequencer.stuckMs`).
    */
   async deliver(
     { handler, id, attempt, publishedAtMs, payload }: Delivery,
@@ -81,7 +81,7 @@ export class InstanceConnection {
       const message = error.message.slice(0, ERROR_LENGTH_MAX).toWellFormed();
       const outcome = { result: resultOf(error, this.isDraining), code: error.code, message };
       const stuckMs = (error.data as { stuckMs?: unknown } | null | undefined)?.stuckMs;
-      return outcome.result === "refused" && typeof stuckMs === "number" ? { outcome, stuckMs } : { outcome };
+      return error.code === "DEADLINE_EXCEEDED" && typeof stuckMs === "number" ? { outcome, stuckMs } : { outcome };
     }
   }
 

@@ -1,7 +1,7 @@
 import { SECOND } from "../../base/mod.ts";
 import { type Delivery, handlerParts, type Outcome } from "../core/mod.ts";
 
-/** An instance is replaced when a handler holds up other events for this long after its timeout. */
+/** An instance is replaced when it reports a handler that still runs this long after its timeout. */
 export const STUCK_MS_MAX = 10 * SECOND;
 /**
  * The maximum number of crashes in a row that are blamed on events and not counted towards a crash loop. Beyond it, the
@@ -42,7 +42,7 @@ export class PoisonEventGuard {
   }
 
   /**
-   * Called when an event is blocked by a handler that timed out `stuckMs` ago. Replaces the process after
+   * Called when an instance reports a handler that timed out `stuckMs` ago, and still runs. Replaces the process after
    * `STUCK_MS_MAX`.
    */
   onStuck(instance: WatchedInstance, { handler }: Pick<Delivery, "handler">, stuckMs: number): void {

@@ -63,7 +63,9 @@ test("the run of a silent node holds up the next until its timeout, and is free 
   const { id } = claimed.runs[0]!;
   const started = a.admit(claimed, id, []) as ScheduleRecord;
   expect([b.admit(started, id, []), b.review(started, schedule, [], viewAt(2))]).toEqual(["wait", started]);
-  const later = b.review(started, schedule, [], viewAt(4))!;
+  // While the node answers, its handler may be slow.
+  expect(b.review(started, schedule, [], viewAt(4))).toEqual(started);
+  const later = b.review(started, schedule, [], { ...viewAt(4), live: ["b"] })!;
   expect(later.runs).toMatchObject([{ id, isLost: true }, { publisher: "b" }]);
   const removed = b.review(later, schedule, [], { ...viewAt(4), isMember: () => false })!;
   expect(b.admit(removed, id, [])).toMatchObject({ runs: [{ id, runner: "b" }, {}] });

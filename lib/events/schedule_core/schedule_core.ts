@@ -1,4 +1,5 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
+import { overtimeMs } from "../../schema/mod.ts";
 import { isBeforeAll, nextUncoveredMs, SLOW_MS_MAX, takeDue, withSpan } from "./covered_spans.ts";
 import {
   DROPPED,
@@ -152,7 +153,7 @@ export class ScheduleCore {
     return { ...record, runs, last };
   }
 
-  #followRunner(run: OpenRun, timeoutMs: number, { steadyMs, isMember, hasSurvivor }: ScheduleView): OpenRun {
+  #followRunner(run: OpenRun, timeoutMs: number, { steadyMs, live, isMember, hasSurvivor }: ScheduleView): OpenRun {
     const freed = { ...run, runner: null, isLost: false };
     if (run.runner === null) return run;
     if (run.runner === this.self) {
@@ -161,7 +162,9 @@ export class ScheduleCore {
     if (run.isLost) return isMember(run.runner) ? run : freed;
     const attempt = `${run.id} ${run.attempts}`;
     if (this.#watched.attempt !== attempt) this.#watched = { attempt, sinceMs: steadyMs };
-    return { ...run, isLost: steadyMs - this.#watched.sinceMs > timeoutMs + LOST_MS };
+    // A node that still answers lets a slow handler finish, and the next run must not start beside it.
+    const runMsMax = live.includes(run.runner) ? timeoutMs + overtimeMs(timeoutMs) : timeoutMs;
+    return { ...run, isLost: steadyMs - this.#watched.sinceMs > runMsMax + LOST_MS };
   }
 }
 

@@ -16,17 +16,20 @@ const SCHEMA = finishSchema({
 });
 
 /** A handler whose events have their first letter as key, and run until the test ends them. */
-function tally(maxConcurrency = Infinity, timeoutMs = 30_000) {
+function tally(maxConcurrency = Infinity, timeoutMs = 30_000, hasKeys = true) {
   const running = new Map<string, PromiseWithResolvers<void>>();
   const stamps: unknown[] = [];
   const fn = async (label: string): Promise<unknown> => {
     running.set(label, Promise.withResolvers());
+    if (label.endsWith("watchful")) {
+      currentCall()!.signal.addEventListener("abort", () => running.get(label)!.resolve());
+    }
     await running.get(label)!.promise.finally(() => running.delete(label));
     stamps.push(currentCall()!.event);
     return Symbol("fits no type");
   };
   const logged: string[] = [];
-  const options = { maxConcurrency, timeoutMs, keyOf: (label: unknown) => (label as string)[0] };
+  const options = { maxConcurrency, timeoutMs, keyOf: (label: unknown) => hasKeys ? (label as string)[0] : undefined };
   const server = createServer({
     schema: SCHEMA,
     handlers: { take: { fn, options } },
@@ -45,6 +48,14 @@ function tally(maxConcurrency = Infinity, timeoutMs = 30_000) {
     return { client, deliver, started, [Symbol.asyncDispose]: () => client.close() };
   };
   return { connect, logged, stamps, end: (label: string) => running.get(label)! };
+}
+
+/** Delivers an event, and disconnects while its handler runs, as an agent that crashes does. */
+async function abandon(agent: Awaited<ReturnType<ReturnType<typeof tally>["connect"]>>, id: string): Promise<void> {
+  const lost = rejection(agent.deliver(id, { timeoutMs: Infinity }));
+  await agent.started();
+  await agent.client.close();
+  await lost;
 }
 
 test("the events of a key run one at a time and in order, beside other keys and ordinary calls", async () => {
@@ -68,11 +79,7 @@ test("the events of a key run one at a time and in order, beside other keys and 
 
 test("a handler keeps its key after its agent has gone, and the log names the events that it holds up", async () => {
   const { connect, logged, end } = tally();
-  const crashed = await connect();
-  const lost = rejection(crashed.deliver("a1"));
-  await crashed.started();
-  await crashed.client.close();
-  await lost;
+  await abandon(await connect(), "a1");
   await using agent = await connect();
   const patience = new AbortController();
   const late = rejection(agent.deliver("a2", { signal: patience.signal }));
@@ -89,14 +96,47 @@ test("a handler keeps its key after its agent has gone, and the log names the ev
 });
 
 test.each([["key", Infinity, "a2"], ["only place", 1, "b1"]])(
-  "an event says that it never started behind a timed-out handler that holds its %s",
+  "an event says that it never started behind an abandoned handler that holds its %s",
   async (_, maxConcurrency, next) => {
-    await using agent = await tally(maxConcurrency, 5).connect();
-    const timedOut = (id: string) => rejection(agent.deliver(id, { timeoutMs: Infinity }));
-    expect(await timedOut("a1")).toMatchObject({ code: "DEADLINE_EXCEEDED", data: undefined });
-    expect(await timedOut(next)).toMatchObject({ data: { started: false, stuckMs: expect.any(Number) } });
+    const { connect } = tally(maxConcurrency, 5);
+    await abandon(await connect(), "a1");
+    await using agent = await connect();
+    expect(await rejection(agent.deliver(next, { timeoutMs: Infinity })))
+      .toMatchObject({ data: { started: false, stuckMs: expect.any(Number) } });
   },
 );
+
+test("a handler that outlasts its timeout is awaited, and its success counts", async () => {
+  const { connect, end } = tally(Infinity, 5);
+  await using agent = await connect();
+  const [slow, failing] = ["a1", "b1"].map((id) => agent.deliver(id, { timeoutMs: Infinity }));
+  // This event waits for its key, so its timeout shows that the others' has passed.
+  await rejection(agent.deliver("a2", { timeoutMs: Infinity }));
+  end("a1").resolve();
+  expect(await slow).toBeUndefined();
+  end("b1").reject(new CellError("NOT_FOUND", "its connection was cut"));
+  expect(await rejection(failing!)).toMatchObject({ code: "DEADLINE_EXCEEDED", data: undefined });
+});
+
+test("a handler that returns because of its signal has not succeeded", async () => {
+  await using agent = await tally(Infinity, 5).connect();
+  expect(await rejection(agent.deliver("watchful", { timeoutMs: Infinity }))).toMatchObject({
+    code: "DEADLINE_EXCEEDED",
+  });
+});
+
+test("the next agent's attempt waits for the one that still runs, and does not repeat its success", async () => {
+  const { connect, end, stamps } = tally(Infinity, 30_000, false);
+  await abandon(await connect(), "a1");
+  const first = end("a1");
+  await using agent = await connect();
+  const again = agent.deliver("a1");
+  await agent.started();
+  expect(end("a1")).toBe(first);
+  first.resolve();
+  await again;
+  expect(stamps).toHaveLength(1);
+});
 
 test("an event that waits for its key takes no place of maxConcurrency", async () => {
   const { connect } = tally(2);

@@ -1,7 +1,7 @@
 import { CellError, type Code, withReason } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
 import type { AsyncLocalStorage } from "node:async_hooks";
-import type { Schema } from "../../schema/mod.ts";
+import { overtimeMs, type Schema } from "../../schema/mod.ts";
 import type { CallerStats } from "../stats/mod.ts";
 import { type HttpRequestContext, parseHttpRequest } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
@@ -80,6 +80,9 @@ export interface CallConnection {
  *        \______________________________\________(shed, cancel, deadline, lost connection)__/
  *
  * Over means that the caller has its answer or is gone. The handler may still run then; whatever it gives is dropped.
+ *
+ * A call that delivers an event is not over at its deadline while its handler runs, because the agent would then start the
+ * next attempt beside it. The handler's signal is aborted, and its outcome is awaited for `overtimeMs`.
  */
 export class ActiveCall
   implements Swept, ServerCall, Gated, Sliced, Delivery, IncomingStreamOwner, OutgoingStreamOwner {
@@ -122,6 +125,8 @@ export class ActiveCall
   /** The steps of a call that is not recorded, in case it fails or is slow. */
   declare steps: Step[] | undefined;
   declare private abortReason: CellError | undefined;
+  /** Set while an event's handler runs beyond its timeout. */
+  declare private overtime: { readonly error: CellError; readonly timer: Timer } | undefined;
   declare private controller: AbortController | undefined;
   declare private children: Set<Child> | undefined;
   declare private ownTrace: string | undefined;
@@ -204,6 +209,7 @@ export class ActiveCall
       isOver: true,
       ownTrace: this.trace,
       abortReason: undefined,
+      overtime: undefined,
       controller: undefined,
       children: undefined,
     };
@@ -221,7 +227,8 @@ export class ActiveCall
   get signal(): AbortSignal {
     if (this.controller === undefined) {
       this.controller = new AbortController();
-      if (this.abortReason !== undefined) this.controller.abort(this.abortReason);
+      const reason = this.overtime?.error ?? this.abortReason;
+      if (reason !== undefined) this.controller.abort(reason);
     }
     return this.controller.signal;
   }
@@ -273,7 +280,7 @@ export class ActiveCall
     if (this.event === undefined) return this.onKeyFree(bytes);
     this.eventBytes = bytes;
     this.hold();
-    this.served.sequencer.enter(this, args[0]);
+    this.served.sequencer.enter(this, this.event.id, args[0]);
   }
 
   onKeyFree(bytes = this.eventBytes!): void {
@@ -301,7 +308,10 @@ export class ActiveCall
     this.hasStarted = this.isRunning = true;
     if (this.ranAt !== undefined) {
       this.ranAt = performance.now();
-      if (this.event !== undefined) this.restartDeadline(this.ranAt);
+      if (this.event !== undefined) {
+        if (this.served.sequencer.hasSucceeded(this.event.id)) return this.handlerDone(undefined);
+        this.restartDeadline(this.ranAt);
+      }
     }
     let result: unknown;
     try {
@@ -357,13 +367,18 @@ export class ActiveCall
     if (hasCallerLeft && this.hasKeptVisitorWaiting) this.connection.server.unanswered++;
     this.close(isError && !isBlameless ? (error.cause === LATE ? LATE : error).code : undefined);
     this.incoming?.fail(error);
+    this.interruptHandler(error);
+    if (this.event === undefined) return;
+    if (!this.hasStarted) this.releaseKey(this.event);
+    else if (this.isRunning) this.served.sequencer.abandon(this, performance.now());
+  }
+
+  /** Aborts the handler's signal and its nested calls. */
+  private interruptHandler(error: CellError): void {
     this.controller?.abort(error);
     const { children } = this;
     this.children = undefined;
     for (const child of children ?? []) child.abort(error);
-    if (this.event === undefined) return;
-    if (!this.hasStarted) this.releaseKey(this.event);
-    else if (this.isRunning) this.served.sequencer.abandon(this, performance.now());
   }
 
   /** Releases an event's key. It warns if the event never started, because an earlier handler still blocks the key. */
@@ -380,12 +395,21 @@ export class ActiveCall
     const stuckMs = this.event === undefined || this.hasStarted
       ? undefined
       : this.served.sequencer.stuckMs(this, this.served.gate?.limit ?? Infinity, performance.now());
+    const error = this.lateError(stuckMs);
+    if (this.event === undefined || !this.isRunning) return this.connection.refuseCall(this, error);
+    const waitMs = overtimeMs(this.limitMs);
+    const timer = setTimeout(() => this.connection.refuseCall(this, this.lateError(waitMs)), waitMs).unref();
+    this.overtime = { error, timer };
+    this.interruptHandler(error);
+  }
+
+  private lateError(stuckMs: number | undefined): CellError {
     const error = new CellError(
       "DEADLINE_EXCEEDED",
       `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms`,
       stuckMs === undefined ? {} : { data: { stuckMs } },
     );
-    this.connection.refuseCall(this, withReason(error, { kind: "late", service: this.service }));
+    return withReason(error, { kind: "late", service: this.service });
   }
 
   grantCredit(bytes: number): void {
@@ -461,8 +485,20 @@ export class ActiveCall
 
   private handlerDone(value: unknown): void {
     this.settled();
-    this.answer(value);
+    if (this.overtime === undefined && this.abortReason === undefined) this.answer(value);
+    else this.answerLate(value);
     this.makeWay();
+  }
+
+  /**
+   * Handles a result that comes after the handler was told to stop. A handler that has taken its signal may have returned
+   * because of it, with half of its work done, so that attempt has failed.
+   */
+  private answerLate(value: unknown): void {
+    if (this.event === undefined) return;
+    if (this.controller !== undefined) return this.overtime && this.connection.refuseCall(this, this.overtime.error);
+    if (this.isOver) this.served.sequencer.noteLateSuccess(this.event.id);
+    else this.answer(value);
   }
 
   private answer(value: unknown): void {
@@ -473,7 +509,8 @@ export class ActiveCall
 
   private handlerFailed(thrown: unknown): void {
     this.settled();
-    if (!this.isOver) this.connection.failCall(this, thrown);
+    if (this.overtime !== undefined) this.connection.refuseCall(this, this.overtime.error);
+    else if (!this.isOver) this.connection.failCall(this, thrown);
     this.makeWay();
   }
 
@@ -489,6 +526,7 @@ export class ActiveCall
    */
   private settled(): void {
     this.isRunning = false;
+    if (this.overtime !== undefined) clearTimeout(this.overtime.timer);
     if (this.abortReason !== undefined) this.served.abandoned--;
   }
 

@@ -1,3 +1,4 @@
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
 
 /** The priorities of events, from the least to the most urgent. */
@@ -7,6 +8,14 @@ export type Level = (typeof LEVELS)[number];
 
 /** Retries after the first attempt, for a handler that names no number. */
 export const RETRIES = 5;
+
+/**
+ * Returns how long a handler may go on after its timeout before its instance is replaced: ten timeouts, from 10 s to
+ * 5 minutes. A slow handler can finish in that time, and one that hangs blocks its key no longer.
+ */
+export function overtimeMs(timeoutMs: number): number {
+  return Math.min(Math.max(10 * timeoutMs, 10 * SECOND), 5 * MINUTE);
+}
 
 /** The event that all scheduled methods handle. Only their schedules publish it, each for its own method. */
 export const CRON_EVENT = "cell.cron";
