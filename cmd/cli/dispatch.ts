@@ -15,6 +15,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __host: () => import("../hidden/open_host.ts"),
   __image: () => import("../hidden/image.ts"),
   __intercept: () => import("../hidden/intercept.ts"),
+  __lock_watchdog: () => import("../hidden/lock_watchdog.ts"),
   __macros: () => import("../hidden/macros.ts"),
   __restore: () => import("../hidden/restore.ts"),
   __schema: () => import("../hidden/schema.ts"),

@@ -2,23 +2,35 @@ import { allPids, type ProcessEntry, processEntry } from "../../lib/host/sys/mod
 import { succeeds } from "../../lib/base/mod.ts";
 
 /**
- * A child process and its descendants. The tree is scanned at each signal, because the children of an exited shell are
- * reparented and could not be traced later. Outside Linux, only the child itself is tracked.
+ * A process and its descendants. The tree is scanned at each signal, because the children of an exited shell are
+ * reparented and could not be traced later. Outside Linux, only the process itself is tracked.
  */
 export class ProcessTree {
   /** The descendants that were alive at the last scan. */
   #members: readonly ProcessEntry[] = [];
 
-  constructor(private readonly command: Bun.Subprocess) {}
+  private constructor(private readonly root: number, readonly isRootRunning: () => boolean) {}
 
-  /** Sends a signal to the command and all its descendants. */
-  signal(signal: NodeJS.Signals): void {
+  /** Returns the tree of a child of this process. */
+  static ofChild(child: Bun.Subprocess): ProcessTree {
+    return new ProcessTree(child.pid, () => child.exitCode === null && child.signalCode === null);
+  }
+
+  /** Returns the tree of a process that another one has started. Its start time tells it from a later user of its pid. */
+  static ofOtherProcess(pid: number): ProcessTree {
+    const startTicks = processEntry(pid)?.startTicks;
+    return new ProcessTree(pid, () => {
+      const entry = processEntry(pid);
+      return entry?.startTicks === startTicks && !entry?.isZombie && succeeds(() => process.kill(pid, 0));
+    });
+  }
+
+  /** Sends a signal to the process and all its descendants. Returns how many got it. */
+  signal(signal: NodeJS.Signals): number {
     this.scan();
-    this.command.kill(signal);
-    for (const { pid } of this.#members) {
-      // This fails if the process has exited, or belongs to another user.
-      succeeds(() => process.kill(pid, signal));
-    }
+    const pids = [...this.isRootRunning() ? [this.root] : [], ...this.#members.map(({ pid }) => pid)];
+    // The call fails if the process has exited, or belongs to another user.
+    return pids.filter((pid) => succeeds(() => process.kill(pid, signal))).length;
   }
 
   /** Scans for descendants. Returns how many are alive, including those from earlier scans. */
@@ -27,8 +39,7 @@ export class ProcessTree {
     const known = new Set(this.#members.map(({ pid, startTicks }) => `${pid} ${startTicks}`));
     const family = alive.filter(({ pid, startTicks }) => known.has(`${pid} ${startTicks}`));
     const pids = new Set(family.map(({ pid }) => pid));
-    const { pid: root, exitCode, signalCode } = this.command;
-    const parents = exitCode === null && signalCode === null ? [root, ...pids] : [...pids];
+    const parents = this.isRootRunning() ? [this.root, ...pids] : [...pids];
     for (const parent of parents) {
       for (const each of alive) {
         if (each.parent !== parent || pids.has(each.pid)) continue;

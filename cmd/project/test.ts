@@ -113,7 +113,7 @@ async function giveUp(
   error: unknown,
 ): Promise<string[]> {
   if (runner.exitCode !== null || runner.signalCode !== null) return [];
-  new ProcessTree(runner).signal("SIGKILL");
+  ProcessTree.ofChild(runner).signal("SIGKILL");
   await runner.exited;
   throw error;
 }

@@ -29,7 +29,7 @@ export function command(program: Program): AnyCommand {
       ["cell lock db -- sh -c 'echo $CELL_FENCE'", "grows with each holder"],
     ],
     notes: "The exit code is the command's. When the lock is lost, the command gets SIGTERM,\n" +
-      "then SIGKILL, and the exit code is 125.",
+      "then SIGKILL, and the exit code is 125. It also ends if cell lock is killed.",
   })
     .usage("<name> [options] -- <command...>")
     .argument("<name>", "the lock's name", parseName)

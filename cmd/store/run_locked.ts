@@ -1,9 +1,11 @@
 import { isatty } from "node:tty";
 import { errorCode, holdsWithin, MS, OutcomeError, SECOND, toCellError } from "../../lib/base/mod.ts";
+import type { RenewingLease } from "../../lib/store/client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { ProcessTree } from "../process/process_tree.ts";
 import { signalExitCode, type SignalRelay } from "../process/signal_relay.ts";
 import { remoteSession } from "../remote/current_session.ts";
+import { LockWatchdog } from "./lock_watchdog.ts";
 
 /** The signals that a terminal sends to the whole foreground process group. The command has already received them. */
 const FROM_TERMINAL: ReadonlySet<string> = new Set(["SIGINT", "SIGQUIT"]);
@@ -14,12 +16,6 @@ const REST_MS_MAX = 10 * SECOND;
 /** How often the process tree is checked for processes that still run. */
 const POLL_MS = 20 * MS;
 
-/** A signal that aborts when the lock is lost, and the time that its owner then has to stop. */
-export interface Hold {
-  readonly lost: AbortSignal;
-  readonly graceMs: number;
-}
-
 /**
  * Runs a command under a lock and returns its exit code. Terminating signals also reach its descendants, and the lock
  * is held until they exit. If the lock is lost, all of them are terminated. Throws OutcomeError in that case, and if
@@ -28,11 +24,14 @@ export interface Hold {
 export async function runLocked(
   command: readonly string[],
   fence: number,
-  hold: Hold,
+  hold: RenewingLease,
   signals: SignalRelay,
 ): Promise<number> {
+  using watchdog = new LockWatchdog(hold.graceMs);
   const child = start(command, fence);
-  const tree = new ProcessTree(child);
+  hold.onRenewed = () => watchdog.allow(child.pid, hold.leftMs);
+  hold.onRenewed();
+  const tree = ProcessTree.ofChild(child);
   const isOnTerminal = [0, 1, 2].some(isatty);
   signals.onSignal = (signal) => {
     if (isOnTerminal && FROM_TERMINAL.has(signal)) return;
@@ -58,8 +57,10 @@ export async function runLocked(
   if (!hold.lost.aborted) killAfter(REST_MS_MAX);
   await holdsWithin(Infinity, () => tree.scan() === 0);
   clearTimeout(killing);
-  if (hold.lost.aborted) {
-    const why = toCellError(hold.lost.reason).message;
+  hold.onRenewed = () => {};
+  // After this process was suspended, it may learn of the watchdog's kill before the lease's timer fires.
+  if (hold.lost.aborted || hold.leftMs <= 0) {
+    const why = hold.lost.aborted ? toCellError(hold.lost.reason).message : "cell lock was suspended";
     throw new OutcomeError(`the lock was lost, so the command was ended: ${why}`, EXIT.lockLost);
   }
   const { signalCode, exitCode } = child;

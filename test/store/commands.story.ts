@@ -201,14 +201,53 @@ test.concurrent("a lock is free only when all that its command has started has e
   expect(running.stdout).toBe("up\nasked\ndone\n");
 });
 
-test.concurrent("a killed holder's lock is free after its time to live", async () => {
-  const killed = machine.start(["lock", "dead", "--ttl", "10s", "--", "sh", "-c", "echo up; exec sleep 1"]);
-  await killed.until(() => killed.stdout === "up\n", "the command to run");
-  await killed.kill();
-  // Every new leader gives the lease its full time again, and a busy machine has many elections. So this may take long.
-  const next = machine.start(["lock", "dead", "--", "echo", "mine"]);
-  await until(() => next.stdout === "mine\n", () => `the lock: ${next.stderr}`, 3 * MINUTE);
-  expect(await next.exited()).toBe(0);
+test.concurrent.each(["SIGKILL", "SIGSTOP"] as const)(
+  "after %s for cell lock, its command's processes end before the next holder starts",
+  async (signal) => {
+    const script = `trap '' TERM; sleep 600 & echo $$ $!; wait`;
+    const first = machine.start(["lock", signal, "--ttl", "10s", "--", "sh", "-c", script]);
+    await first.until(() => first.stdout.endsWith("\n"), "the command to run");
+    first.signal(signal);
+    // A process that nobody has waited for yet has no command line.
+    const check = `for pid in ${first.stdout.trim()}; do cat /proc/$pid/cmdline 2>/dev/null; done; echo mine`;
+    const next = machine.start(["lock", signal, "--", "sh", "-c", check]);
+    // Every new leader gives the lease its full time again, and a busy machine has many elections. So this may take long.
+    await until(() => next.stdout.endsWith("mine\n"), () => `the lock: ${next.stderr}`, 3 * MINUTE);
+    expect(next.stdout).toBe("mine\n");
+    if (signal === "SIGKILL") return;
+    first.signal("SIGCONT");
+    expect(await first.exited()).toBe(125);
+  },
+);
+
+test.concurrent("only its holder removes or changes the key of a lock", async () => {
+  const holder = machine.start(["lock", "held", "--", "sh", "-c", "echo up; exec sleep 600"]);
+  await holder.until(() => holder.stdout === "up\n", "the command to run");
+  const { items: [{ key, lease }] } = await machine.json<{ items: [{ key: string; lease: number }] }>(
+    ["call", "consensus", "range", "prefix=lock/held/"],
+  );
+  const attempts = [
+    ["kv", "del", key],
+    ["kv", "del", "--prefix", "lock/h"],
+    ["kv", "put", key, "mine"],
+    ["kv", "txn", `del ${key}`],
+    ["call", "consensus", "revoke", `lease:=${lease}`],
+  ];
+  for (const attempt of attempts) {
+    expect(await machine.cell(attempt)).toMatchObject({ exit: 1, stderr: expect.stringContaining("End that process") });
+  }
+  holder.signal("SIGTERM");
+  await holder.exited();
+  expect((await kv("get", key)).exit).toBe(6);
+});
+
+test.concurrent("a call that deletes by an empty prefix or from an empty key deletes nothing", async () => {
+  await kv("put", "survivor", "1");
+  const calls = [["delete", "prefix="], ["delete", "from="], ["txn", 'then:=[{"op":"delete","prefix":""}]']];
+  for (const call of calls) {
+    expect((await machine.cell(["call", "consensus", ...call])).stderr).toContain("found an empty text");
+  }
+  expect((await kv("get", "survivor")).stdout).toBe("1\n");
 });
 
 test.concurrent("tab completion knows the commands below kv, their options and the keys", async () => {

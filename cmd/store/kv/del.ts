@@ -19,7 +19,7 @@ export function delCommand(program: Program): AnyCommand {
   })
     .argument("[key]", "the key", parseName)
     .option("--prefix <prefix>", "all keys that begin with it", parsePrefix)
-    .option("--all", "all keys")
+    .option("--all", "all keys but the agents' own")
     .addOption(timeoutOption())
     .option("--json", "print { count, revision }")
     .action(async (key, { prefix, all, timeout, json }) => {

@@ -36,6 +36,7 @@ export { JsonRecords } from "./json_records.ts";
 export { hasMajorityWithout } from "./majority.ts";
 export { restoreSnapshot, saveSnapshot } from "./snapshot_file.ts";
 export { isSilence, STORE_TIMEOUT_MS, StoreClient } from "./store_client.ts";
+export type { RenewingLease } from "./renewing_lease.ts";
 export { type HeldLock, takeLock } from "./store_lock.ts";
 export { watchKeys } from "./store_watch.ts";
 export type * from "../role_api.ts";

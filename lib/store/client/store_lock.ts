@@ -1,4 +1,5 @@
 import { toCellError } from "../../base/mod.ts";
+import { COMMAND_HOLDER, LOCK_KEYS } from "../kv/mod.ts";
 import { RenewingLease } from "./renewing_lease.ts";
 import { isSilence, type StoreClient } from "./store_client.ts";
 import { watchKeys } from "./store_watch.ts";
@@ -28,7 +29,7 @@ export interface HeldLock {
  */
 export async function takeLock(client: StoreClient, name: string, options: LockOptions): Promise<HeldLock> {
   for (;;) {
-    const lease = await RenewingLease.get(client, options.ttlMs);
+    const lease = await RenewingLease.get(client, lockPrefix(name), options.ttlMs);
     try {
       const signal = AbortSignal.any([options.signal, lease.lost]);
       const fence = await queue(client, name, lease, { ...options, signal });
@@ -53,7 +54,7 @@ async function queue(
   const prefix = lockPrefix(name);
   for (;;) {
     signal.throwIfAborted();
-    const { fence, waits_for } = await client.ask("queue", { prefix, lease, value: owner });
+    const { fence, waits_for } = await client.ask("queue", { prefix, lease, value: COMMAND_HOLDER + owner });
     if (waits_for === undefined) return fence;
     await untilGone(client, waits_for, signal, onWait);
   }
@@ -63,8 +64,8 @@ async function queue(
  * Returns the key prefix of a lock. Slashes are escaped, or the locks "a" and "a/b" would share keys and wait for each
  * other.
  */
-export function lockPrefix(name: string): string {
-  return `lock/${name.replaceAll("%", "%25").replaceAll("/", "%2F")}/`;
+function lockPrefix(name: string): string {
+  return `${LOCK_KEYS}${name.replaceAll("%", "%25").replaceAll("/", "%2F")}/`;
 }
 
 async function untilGone(
@@ -75,7 +76,7 @@ async function untilGone(
 ): Promise<void> {
   const { items: [item], revision } = await client.range({ key });
   if (item === undefined) return;
-  onWait(String(item.value));
+  onWait(String(item.value).replace(COMMAND_HOLDER, ""));
   signal.throwIfAborted();
   for await (const { kind } of watchKeys(client, { key }, { fromRevision: revision + 1, signal })) {
     if (kind === "delete") return;

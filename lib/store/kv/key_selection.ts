@@ -36,6 +36,11 @@ export function overlaps(prefix: StoredKey, { from, end }: Bounds): boolean {
   return (end === undefined || prefix < end) && (prefixEnd === undefined || prefixEnd > from);
 }
 
+/** Whether a key is among the selected ones. */
+export function selectsKey(selection: Selection, key: string): boolean {
+  return isWithin(storedKey(key), boundsOf(selection));
+}
+
 /** Whether some of the selected keys begin with a prefix. */
 export function selectsPrefix(selection: Selection, prefix: string): boolean {
   return overlaps(storedKey(prefix), boundsOf(selection));

@@ -4,6 +4,11 @@ import type { Transaction } from "./command.ts";
 import type { KeyValue } from "./key_entry.ts";
 import { orderedName } from "./leases.ts";
 
+/** The prefix of the keys of `cell lock`. */
+export const LOCK_KEYS = "lock/";
+/** The value of a key of `cell lock` begins with this. The store lets nobody but the holder remove such a key. */
+export const COMMAND_HOLDER = "cell lock: ";
+
 /** A client's position in a lock's queue. */
 export interface LockPosition {
   /**

@@ -31,3 +31,16 @@ test.each([
   expect(await rejection(service.call("read", [{ key: KEY }]))).toMatchObject(DENIED);
   expect(await rejection(service.call("write", [{ key: KEY, value: "" }]))).toMatchObject(DENIED);
 });
+
+test("only the agents change or delete their keys, or end their leases", async () => {
+  await using members = await TestMembers.start(1);
+  const agent = await members.connectTo("consensus@1", "nucleus");
+  const { lease } = await agent.call("lease", [{ ttl_secs: 60 }]) as { lease: number };
+  await agent.call("write", [{ key: KEY, value: "ann", lease }]);
+  const command = await members.connectTo("consensus@1");
+  const attempts = { write: { key: KEY, value: "bob" }, delete: { prefix: "c" }, revoke: { lease } };
+  for (const [method, request] of Object.entries(attempts)) {
+    expect(await rejection(command.call(method, [request]))).toMatchObject({ code: "FAILED_PRECONDITION" });
+  }
+  expect(await agent.call("read", [{ key: KEY }])).toMatchObject({ value: "ann", lease });
+});

@@ -27,6 +27,6 @@ test("production's ranges, watches and deletes leave out the keys of stages", as
   const watch = client.stream("watch", [{ prefix: "", from_revision: 1 }]);
   expect((await watch.next()).value).toMatchObject({ key: "a" });
   await watch.return();
-  expect(await client.call("delete", [{ prefix: "" }])).toMatchObject({ count: 4 });
+  expect(await client.call("delete", [{ from: "a" }])).toMatchObject({ count: 4 });
   expect(await client.call("read", [{ key: STAGED }])).toMatchObject({ key: STAGED });
 });

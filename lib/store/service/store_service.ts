@@ -1,4 +1,4 @@
-import { CellError, COMMAND_SERVICE, SECOND, STAGE_KEYS } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, SECOND, STAGE_KEYS, stageSuffix } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import {
   type Action,
@@ -10,6 +10,7 @@ import {
   lockKey,
   noLease,
   positionInQueue,
+  type Selection,
   type Transaction,
   usesOnlyAgentsKeys,
 } from "../kv/mod.ts";
@@ -27,6 +28,7 @@ import {
   selectionOf,
   settingsOf,
 } from "./api_conversions.ts";
+import { assertNotHeld, rootOf } from "./held_keys.ts";
 import { joinPages, joinResults, productionParts, spansStages, splitOperation } from "./production_keys.ts";
 import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 import { changesOf, WatchCount } from "./watch_stream.ts";
@@ -197,6 +199,7 @@ export class StoreService {
     { conditions = [], success = [], failure = [] }: Partial<Transaction>,
     request: Api.RequestNumber | undefined,
   ): Promise<AnswerOf<"transaction">> {
+    for (const one of [...success, ...failure]) if (one.kind === "delete") assertNotAllKeys(one.selection);
     const isSplit = [...success, ...failure].some((one) => one.kind !== "put" && spansStages(one.selection)) &&
       hasStageKeys(await this.member.storeFor("linearizable"));
     const branches = isSplit
@@ -213,6 +216,7 @@ export class StoreService {
   async #execute(action: Action, request?: Api.RequestNumber, caller = callerName()): Promise<Answer> {
     const guard = this.#guard();
     if (guard.applies) await guard.assertAction(action);
+    await assertNotHeld(action, callerName(), () => this.member.storeFor("linearizable"));
     const command = encodeCommand({ caller, request: numberedRequest(request), action });
     const answer = await this.member.commands.execute(command, answerByMs());
     if (answer.kind !== "refused") return answer;
@@ -223,6 +227,21 @@ export class StoreService {
     }
     throw new CellError(answer.code, answer.message);
   }
+}
+
+/**
+ * Throws INVALID_ARGUMENT if a deletion selects all keys, or all of the caller's stage. That usually comes from a variable
+ * that is empty by mistake.
+ */
+function assertNotAllKeys(selection: Selection): void {
+  if ("key" in selection) return;
+  const root = stageSuffix(callerName()) === undefined ? "" : rootOf(selection);
+  const isAll = "prefix" in selection
+    ? selection.prefix === root
+    : selection.from === root && selection.to?.startsWith(root) !== true;
+  if (!isAll) return;
+  const advice = "cell kv del --all deletes all keys";
+  throw new CellError("INVALID_ARGUMENT", `deleting keys: expected their beginning, found an empty text. ${advice}`);
 }
 
 /**
