@@ -1,14 +1,13 @@
 import { expect, test } from "bun:test";
 import { executeRollback, planRollback } from "./app/mod.ts";
-import type { ConfirmOpening } from "./consequences/mod.ts";
-import { beginRollback } from "./rollout/mod.ts";
+import { beginRollback, type ConfirmRollback } from "./rollout/mod.ts";
 import { execute } from "./execute.ts";
 import type { DeployOptions } from "./model/mod.ts";
 import { plan } from "./planner/mod.ts";
 import { FakeCluster, SHOP } from "./testing/fake_cluster.ts";
 
-const agree: ConfirmOpening = () => Promise.resolve();
-const refuse: ConfirmOpening = (service, lost) => Promise.reject(new Error(`${service} keeps ${lost}`));
+const agree: ConfirmRollback = () => Promise.resolve();
+const refuse: ConfirmRollback = (consequences) => Promise.reject(new Error(consequences));
 
 test("one service is released without a record, and its failure is thrown as it is", async () => {
   await using cluster = new FakeCluster();
@@ -117,16 +116,16 @@ test("a rollback restores callers first, and is refused after a first deploy", a
   expect(cluster.changes.slice(-3)).toEqual(["restore web", "restore api", "restore db"]);
 });
 
-test.each(["password", "allow_from"])("only a confirmed rollback takes %s from a site", async (guard) => {
+test.each(["password", "allow_from"])("a rollback asks if the agent cannot keep %s", async (guard) => {
   await using cluster = new FakeCluster();
   await cluster.deploy(cluster.app(SHOP));
   await cluster.deploy(cluster.app(SHOP, 2));
   cluster.changes.length = 0;
-  cluster.rollbackChanges.set("web", [{ key: `http.${guard}`, before: "set", after: null }]);
+  cluster.rollbackChanges.set("web", [{ key: `http.${guard}`, before: '["10.0.0.1"]', after: null }]);
   const history = { releases: [], release: 2, isRollingOut: false, isKept: true };
   const options = { to: undefined, on: undefined, roles: [], confirmOpening: refuse };
-  await expect(beginRollback(cluster.context, "web", history, options)).rejects.toThrow(`web keeps ${guard}`);
-  await expect(planRollback(cluster.context, "shop", false, refuse)).rejects.toThrow(`web keeps ${guard}`);
+  await expect(beginRollback(cluster.context, "web", history, options)).rejects.toThrow(guard);
+  await expect(planRollback(cluster.context, "shop", false, refuse)).rejects.toThrow(guard);
   expect([cluster.changes, cluster.isLocked]).toEqual([[], false]);
 
   await beginRollback(cluster.context, "web", history, { ...options, confirmOpening: agree });

@@ -60,6 +60,15 @@ export interface DeployPort {
   inspect(request: KeepRequest): Promise<string>;
   /** The conditions that a node has to meet to run a release, with `env` in place of its variables. Fetches the package. */
   conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]>;
+  /**
+   * Returns the package `earlier` with the stricter protections of the `present` packages, and lines that name them.
+   * Fetches the packages.
+   */
+  protect(
+    service: string,
+    earlier: string,
+    present: readonly string[],
+  ): Promise<{ package: string; warnings: string[] }>;
   /** Throws ALREADY_EXISTS if the package claims an HTTP host and path that belong to a service outside `takesFrom`. */
   assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void>;
   /** Returns a function that checks scaling rules against the package's code. */

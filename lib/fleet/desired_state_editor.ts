@@ -121,24 +121,44 @@ export class DesiredStateEditor {
 
   /**
    * See `FleetApi.rollback`. If `restored` is given, the rollback also applies those settings, and creates no new
-   * release if the target's code is already running.
+   * release if the target's code is already running. With `isExact`, the earlier release gets none of the present
+   * protections.
    */
-  rollback(service: string, to: number | undefined, restored?: Partial<Sizing>): Promise<KeepAnswer> {
+  rollback(
+    service: string,
+    to: number | undefined,
+    { restored, isExact = false }: { restored?: Partial<Sizing>; isExact?: boolean } = {},
+  ): Promise<KeepAnswer> {
     return this.#serialized(service, async (session) => {
       const { changes } = session;
       await this.#mergeIfPossible(session, service);
       const { releases: [current], trial } = changes.require(service);
-      const earlier = changes.earlier(service, to);
-      if (earlier.id === current?.id && trial === undefined && !restored) {
-        return answerOf(service, earlier, "unchanged", []);
+      const found = changes.earlier(service, to);
+      if (found.id === current?.id && trial === undefined && !restored) {
+        return answerOf(service, found, "unchanged", []);
       }
-      return await this.#repeat(
-        session,
-        service,
-        [earlier, ...changes.survivors(service, earlier.species, "rollback")],
-        restored,
-      );
+      const { earlier, warnings } = isExact
+        ? { earlier: found, warnings: [] }
+        : await this.protectedRelease(changes, service, found);
+      this.#assertStill(session, service, current);
+      const beside = changes.survivors(service, earlier.species, "rollback");
+      const answer = await this.#repeat(session, service, [earlier, ...beside], restored);
+      return { ...answer, warnings: [...warnings, ...answer.warnings] };
     });
+  }
+
+  /** Gives an earlier release the stricter protections of the releases that a rollback to it replaces. */
+  async protectedRelease(
+    changes: Pick<FleetSession["changes"], "require" | "proved">,
+    service: string,
+    earlier: Release,
+  ): Promise<{ earlier: Release; warnings: string[] }> {
+    const { trial, size, before } = changes.require(service);
+    // A rollback discards the settings of a trial, so it cannot keep the copies that only the trial has.
+    const untried = trial === undefined || size.hasCopies !== (before?.size ?? size).hasCopies ? [] : [trial];
+    const present = [...untried, ...changes.proved(service).slice(0, 1)].map((one) => one.package);
+    const { package: sha256, warnings } = await this.options.deploys.protect(service, earlier.package, present);
+    return { earlier: { ...earlier, package: sha256 }, warnings };
   }
 
   /**

@@ -36,7 +36,7 @@ export class FleetView {
   constructor(
     private readonly core: FleetCore,
     /** The queries about kept services. `DesiredStateEditor` makes the changes. */
-    readonly services: Pick<ServiceChanges, "current" | "require" | "earlier" | "drain">,
+    readonly services: Pick<ServiceChanges, "current" | "require" | "earlier" | "proved" | "drain">,
     private readonly commit: (drafts: readonly Signed[]) => Promise<void>,
   ) {}
 

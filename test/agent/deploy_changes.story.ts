@@ -30,14 +30,21 @@ test.concurrent.each(TARGETS)("a service on the target %s is never opened in sil
   await machine.ok([...deployOf(name, source(1), CLOSED), ...flags, "-e", "URL=hunter2", "-e", "MODE=a"]);
 
   const bare = await machine.ok([...deployOf(name, source(2)), ...flags]);
-  expect(bare.stderr).toContain("keeps [cell.access] and [cell.capsid] of the release before");
+  expect(bare.stderr).toContain("keeps [cell.access] of the release before");
   expect(bare.stderr).not.toContain(`${name} changes`);
   expect(await isOpen()).toBe(false);
 
-  const opening = [...deployOf(name, source(3), '[cell.env]\nMODE = "b"\n'), ...flags, "--max", "3", "--json"];
+  const opening = [
+    ...deployOf(name, source(3), '[cell.env]\nMODE = "b"\n[cell.capsid]\nsandbox = "off"\n'),
+    ...flags,
+    "--max",
+    "3",
+    "--json",
+  ];
   const dry = await machine.ok([...opening, "--dry-run"]);
+  expect(await machine.cell(opening)).toMatchObject({ exit: 2, stderr: expect.stringContaining("add --yes") });
   expect(await isOpen()).toBe(false);
-  const real = await machine.ok(opening);
+  const real = await machine.ok([...opening, "--yes"]);
   expect(await isOpen()).toBe(true);
   for (const { stdout, stderr } of [dry, real]) {
     for (const words of ["opens to every caller", "see the whole machine", "loses variables: URL", "changes MODE"]) {
@@ -46,19 +53,19 @@ test.concurrent.each(TARGETS)("a service on the target %s is never opened in sil
     expect(stdout + stderr).not.toContain("hunter2");
     expect((JSON.parse(stdout) as { changes: DeployChange[] }).changes).toMatchObject([
       { key: "package" },
-      { key: "sandbox", before: "own files", after: "whole machine" },
+      { key: "sandbox", before: "own files", after: "none" },
       { key: "biology.max_replicas", before: null, after: "3" },
       { key: "access.allow", before: '["teller"]', after: null },
+      { key: "capsid.sandbox", before: null, after: "off" },
       { key: "env.MODE", before: "(hidden)", after: "(hidden)" },
       { key: "env.URL", after: null },
     ]);
   }
 
-  expect((await machine.ok(["rollback", name])).stderr).not.toContain("opens to every caller");
-  const back = await machine.ok(["rollback", name]);
-  for (const words of ["opens to every caller", "see the whole machine", "loses variables: URL"]) {
-    expect(back.stderr).toContain(words);
-  }
+  expect((await machine.ok(["rollback", name])).stderr).not.toContain("keeps its present");
+  expect(await isOpen()).toBe(false);
+  expect((await machine.ok(["rollback", name])).stderr).toContain("keeps its present access list and sandbox");
+  expect(await isOpen()).toBe(false);
 });
 
 test.concurrent("a dry run deploys nothing, and fails where the deploy would be refused", async () => {

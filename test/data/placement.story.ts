@@ -110,11 +110,13 @@ story("a fresh node takes the place of the founder", async () => {
   await untilCopiesOn("bob,dan");
 });
 
-story("a deploy and a rollback say when they drop the table", async () => {
-  expect(await said("deploy", "plain/hello.ts")).toContain("NO LONGER COPIED");
+story("a deploy asks before it drops the table, and a rollback keeps it", async () => {
+  await expect(said("deploy", "plain/hello.ts")).rejects.toThrow("NO LONGER COPIED");
+  await said("deploy", "plain/hello.ts", "--yes");
   await said("call", "hello", "write", "word=second");
   await said("rollback", "hello");
   const text = await said("rollback", "hello");
-  for (const part of ["NO LONGER COPIED", "not rewound"]) expect(text).toContain(part);
+  for (const part of ["keeps its present [cell.data]", "not rewound"]) expect(text).toContain(part);
   expect(await bob.call<string>("hello", "greet")).toBe("second");
+  await said("wait", "synced", "hello");
 });

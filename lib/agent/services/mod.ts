@@ -4,7 +4,8 @@
  * `LocalServices` bundles `state.db`, the supervisor and the roles (`local_roles.ts`), and serializes the changes of
  * each service. `deploy_plan.ts` plans a deploy, and `deploy_release.ts` stores the plan and then notifies the
  * supervisor. `deploy_changes.ts` compares a service before and after a deploy. `repeat_release.ts` creates the
- * releases for a rollback and for a change of secrets. `service_status.ts` converts the core's views into the agent's
+ * releases for a rollback and for a change of secrets, and `protected_package.ts` the package of a rollback.
+ * `service_status.ts` converts the core's views into the agent's
  * replies. `kept_assets.ts` keeps the hashed files of past releases for the tabs that are still open.
  */
 export { assertCanaryRequest, type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
@@ -13,7 +14,8 @@ export { codeOf, deploy, previewDeploy, refuseTaken, retryBeforeRelease, staysSt
 export { LocalRoles, restartWhenUp, type RolesOptions, runsOtherProgram } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
 export type { ClusterSites } from "./local_sites.ts";
-export { changeSecrets, earlierRelease, historyOf, rollBack } from "./repeat_release.ts";
+export { type ProtectedPackage, protectedPackage } from "./protected_package.ts";
+export { changeSecrets, earlierRelease, historyOf, protectedRelease, rollBack } from "./repeat_release.ts";
 export type { SealedPort, SecretValues } from "./sealed_port.ts";
 export { hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 export { waitForSecretsTrial } from "./trial_wait.ts";

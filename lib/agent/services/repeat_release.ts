@@ -11,6 +11,7 @@ import { remembered, type RememberedRelease, type StoredService } from "../state
 import { isStopped } from "../supervisor/mod.ts";
 import { codeOf, refuseTaken } from "./deploy_release.ts";
 import type { LocalServices } from "./local_services.ts";
+import { protectedPackage } from "./protected_package.ts";
 import type { SecretValues } from "./sealed_port.ts";
 import { assertSingle } from "./single_instance.ts";
 import { waitForSecretsTrial, waitForTrial } from "./trial_wait.ts";
@@ -20,15 +21,24 @@ export function historyOf(service: StoredService): RememberedRelease[] {
   return [...service.releases.toReversed().map((one) => remembered(service, one)), ...service.earlier.replaced ?? []];
 }
 
-/** Brings back an earlier release with today's secrets. Throws NOT_FOUND, and as a deploy of its package does. */
-export function rollBack(local: LocalServices, name: string, to: number | undefined): Promise<KeepAnswer> {
+/**
+ * Brings back an earlier release with today's secrets, and with today's protections unless `isExact`. Throws NOT_FOUND,
+ * and as a deploy of its package does.
+ */
+export function rollBack(
+  local: LocalServices,
+  name: string,
+  to: number | undefined,
+  isExact = false,
+): Promise<KeepAnswer> {
   return local.withLock(name, async () => {
     await waitForSecretsTrial(local.supervisor, name);
     const service = find(local, name);
-    const earlier = earlierRelease(service, to);
+    const found = earlierRelease(service, to);
     const isRunning = service.releases.every(({ role }) => role === "active") &&
-      service.releases.some(({ number }) => number === earlier.number);
-    if (isRunning) return unchanged(name, earlier);
+      service.releases.some(({ number }) => number === found.number);
+    if (isRunning) return unchanged(name, found);
+    const { earlier, warnings } = isExact ? { earlier: found, warnings: [] } : await protectedRelease(service, found);
     const request = { service: name, package: earlier.package, mode: "swap" } as const;
     const { schema, isSingle } = await codeOf({ ...request, service: earlier.marks.origin?.service ?? name });
     await local.roles.assertFits(request, service);
@@ -36,8 +46,27 @@ export function rollBack(local: LocalServices, name: string, to: number | undefi
     await local.sites.assertFree(name, earlier.package, earlier.marks.origin);
     assertRulesFit(earlier.rules, { schema, maxReplicas: service.maxReplicas });
     const sealed = await local.sealed.withVariables(name, service.releases.at(-1)!.marks.sealed, earlier.marks.sealed);
-    return await repeat(local, name, earlier, sealed, 0);
+    const answer = await repeat(local, name, earlier, sealed, 0);
+    return { ...answer, warnings: [...warnings, ...answer.warnings] };
   });
+}
+
+/** Gives an earlier release the stricter protections of the releases that it replaces. Throws like `protectedPackage`. */
+export async function protectedRelease(
+  { releases }: StoredService,
+  earlier: RememberedRelease,
+): Promise<{ earlier: RememberedRelease; warnings: string[] }> {
+  // The author's signature covers an installed package, so its protections cannot change. The command asks instead.
+  if (earlier.marks.origin !== undefined) return { earlier, warnings: [] };
+  const isOfLine = releases.some(({ role, species }) => role === "active" && species === earlier.species);
+  const replaced = releases.filter(({ role, species }) =>
+    !isOfLine || role === "candidate" || species === earlier.species
+  );
+  const { package: sha256, warnings } = await protectedPackage(earlier.package, replaced.map((one) => one.package));
+  const predatesSandbox = replaced.every(({ marks }) => marks.predatesSandbox)
+    ? earlier.marks.predatesSandbox
+    : undefined;
+  return { earlier: { ...earlier, package: sha256, marks: { ...earlier.marks, predatesSandbox } }, warnings };
 }
 
 /** Starts a trial of the running code with changed secrets. Throws like `SealedPort.withSecrets` and `waitForTrial`. */

@@ -54,6 +54,7 @@ async function restore(context: Context, { app, service, releaseBefore, isPendin
   // before an earlier interrupted deploy, which this rollback does not undo.
   const release = !isPending ? releaseBefore : answer?.action === "swapping" ? answer.again : answer?.release;
   if (answer?.action === "unchanged") {
+    report(context, "release-warning", service, answer.warnings);
     return await context.emit({ kind: "restored", service, release, kept: undefined });
   }
   if (answer !== null) {

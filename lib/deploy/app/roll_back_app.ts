@@ -1,7 +1,8 @@
 import { CellError, nameList } from "../../base/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
-import { confirmIfSiteOpens, type ConfirmOpening, lossWarnings } from "../consequences/mod.ts";
+import { brokenCallers, lossWarnings, rollbackOpenings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
+import { confirmIfHarmful, type ConfirmRollback } from "../rollout/mod.ts";
 import { type AppLock, lockApp } from "./app_lock.ts";
 import { membersOf } from "./app_scope.ts";
 import { restoreSteps } from "./restore_steps.ts";
@@ -22,7 +23,7 @@ export async function planRollback(
   context: Context,
   app: string,
   isDryRun: boolean,
-  confirmOpening: ConfirmOpening,
+  confirm: ConfirmRollback,
 ): Promise<RollbackPlan> {
   const { agent } = context;
   if ((await membersOf(agent, app)).length === 0) throw refusal(app, "it is not deployed");
@@ -48,7 +49,10 @@ export async function planRollback(
     if (releaseBefore === null) continue;
     // This throws for a release that the cluster no longer has, before any service is rolled back.
     const preview = await agent.previewRollback(service, releaseBefore);
-    if (!isDryRun) await confirmIfSiteOpens(preview, confirmOpening);
+    const broken = await brokenCallers(context, preview, members.map((one) => one.service));
+    if (isDryRun) {
+      report(context, "preview-warning", service, [...rollbackOpenings(preview), ...broken, ...preview.warnings ?? []]);
+    } else await confirmIfHarmful(preview, confirm, broken);
     report(context, "settings-lost", service, lossWarnings(preview, undefined));
   }
   const owned = held.move();

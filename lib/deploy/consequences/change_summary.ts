@@ -1,7 +1,7 @@
 /** The settings that a deploy or a rollback changes, and the protections and variables that the service loses. */
 import { CellError, nameList, onNode } from "../../base/mod.ts";
-import type { BuiltPackage } from "../../package/mod.ts";
-import { type DeployPreview, type ServiceGuards, UNKNOWN_VALUE } from "../../service/agent_api/mod.ts";
+import { type BuiltPackage, settingTexts } from "../../package/mod.ts";
+import type { DeployPreview, ServiceGuards } from "../../service/agent_api/mod.ts";
 import { negatedFlag, type RoleEntry } from "../../service/role/mod.ts";
 import {
   type Context,
@@ -13,6 +13,7 @@ import {
 } from "../model/mod.ts";
 import { droppedVolumeWarnings } from "./dropped_volumes.ts";
 import { validationChanges } from "./input_validation_changes.ts";
+import { hasUnknown, lostProtections } from "./lost_protections.ts";
 
 /** The key of a changed variable is this prefix and the variable's name. */
 export const VARIABLE_PREFIX = "env.";
@@ -71,6 +72,11 @@ function reportChangesOf(
   const why = role === undefined
     ? "--env, --env-file and [cell.env] together replace all earlier variables"
     : "The options and variables of a deploy replace all earlier ones";
+  const ofRunning = answers.flatMap(({ preview }) =>
+    preview?.isNew === false ? lostProtections(service, preview.changes) : []
+  );
+  report(context, "protection-lost", service, new Set(ofRunning));
+  if (hasUnknown(named)) report(context, "guards-unknown", service, unknownGuardsWarning(service));
   report(context, "settings-lost", service, warningsOf(service, named, why));
   report(context, "preview-warning", service, new Set(ofAgents));
   if (isDryRun) report(context, "sandbox-weak", service, ofSandboxes);
@@ -114,51 +120,42 @@ export function changedNames(
     .map((name) => name === "*" ? "those that this node cannot read" : name);
 }
 
-/** Returns the warnings for a rollback: those of a deploy with these changes, and those about its backup and ports. */
+/** Returns the warnings for a rollback: those of a deploy with these changes, and those about its ports. */
 export function lossWarnings(
   { service, changes, turnsOff = [] }: DeployPreview,
   role: RoleEntry | undefined,
 ): string[] {
   const why = "A rollback brings back those of the earlier release";
+  const { closed } = changedPorts(changes);
   const lost = role?.options?.filter(({ variable, loss }) => loss && turnsOff.includes(variable)) ?? [];
   return [
     ...warningsOf(service, withOptionNames(changes, role, turnsOff), why),
-    ...backupWarnings(service, changes),
-    ...portWarnings(service, changes),
+    ...closed.length === 0 || hasUnknown(changes)
+      ? []
+      : [`${service} loses these public TCP ports, because the earlier release lacks them: ${closed.join(", ")}`],
     ...lost.map(({ flags, loss }) => `the earlier release has no ${flags}, so this rollback may ${loss}`),
   ];
 }
 
-/** Returns the change that ends a backup or changes its place, if any. It needs the packages of both releases. */
-export function leftBackup(changes: readonly SettingChange[]): SettingChange | undefined {
-  return hasUnknown(changes) ? undefined : changes.find(({ key, before }) => key === "data.backup" && before !== null);
-}
-
-function backupWarnings(service: string, changes: readonly SettingChange[]): string[] {
-  const { before, after } = leftBackup(changes) ?? {};
-  if (before === undefined) return [];
+/**
+ * Returns a line for each thing that a rollback would open. The agent keeps the protections, except those of a package that
+ * it cannot read or that has an author's signature.
+ */
+export function rollbackOpenings({ service, changes }: DeployPreview): string[] {
+  const { opened } = changedPorts(changes);
   return [
-    `${service} will no longer back up to ${before}, because the earlier release names ${after ?? "no backup"}. ` +
-    "To continue that backup, deploy the earlier code with the newer [cell.data]",
+    ...hasUnknown(changes) ? [`${service} may lose its protections: the package of a release cannot be read`] : [],
+    ...lostProtections(service, changes),
+    ...opened.length > 0 ? [`${service} opens these TCP ports to the internet again: ${opened.join(", ")}`] : [],
   ];
 }
 
-/** Returns warnings for the lines of `[cell.ports]` that a rollback adds or removes. */
-function portWarnings(service: string, changes: readonly SettingChange[]): string[] {
+/** Returns the lines of `[cell.ports]` that the changes add and remove. */
+function changedPorts(changes: readonly SettingChange[]): { opened: string[]; closed: string[] } {
   const change = changes.find(({ key }) => key === "ports");
   const before = new Set(change?.before?.split(", "));
   const after = new Set(change?.after?.split(", "));
-  const opened = [...after.difference(before)];
-  const closed = [...before.difference(after)];
-  return [
-    opened.length > 0 && `${service} opens these TCP ports to the internet again: ${opened.join(", ")}`,
-    closed.length > 0 && !hasUnknown(changes) &&
-    `${service} loses these public TCP ports, because the earlier release lacks them: ${closed.join(", ")}`,
-  ].filter((line) => line !== false);
-}
-
-function hasUnknown(changes: readonly SettingChange[]): boolean {
-  return changes.some(({ before, after }) => before === UNKNOWN_VALUE || after === UNKNOWN_VALUE);
+  return { opened: [...after.difference(before)], closed: [...before.difference(after)] };
 }
 
 /** Returns the warnings for a service's changes. `why` explains the loss of options and variables. */
@@ -167,44 +164,27 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
     const removed = changedNames(changes.filter(({ opens }) => opens === undefined), prefix, "removes");
     return removed.length === 0 ? [] : [`${service} loses ${kind}: ${removed.join(", ")}. ${why}`];
   });
-  const isUnknown = hasUnknown(changes);
   return [
-    ...isUnknown ? [unknownGuardsWarning(service)] : [],
-    ...openingWarnings(service, {
-      access: !isUnknown && changes.some(({ key, after }) => key === "access.allow" && after === null),
-      sandbox: changes.some(({ key, before, after }) =>
-        key === "sandbox" && before === "own files" && after !== UNKNOWN_VALUE
-      ),
-    }),
     ...new Set(changes.flatMap(({ key, opens }) => opens ? [`${service} loses ${key}, and may then ${opens}`] : [])),
-    ...changes.some(({ key, after }) => key === "http.password" && after === null)
-      ? [`${service} ${isUnknown ? "may lose" : "loses"} its password, so that every visitor gets in`]
-      : [],
-    ...changes.some(({ key, after }) => key === "http.allow_from" && after === null)
-      ? [`${service} ${isUnknown ? "may lose" : "loses"} allow_from, so that visitors from any address get in`]
-      : [],
     ...losses,
-    ...isUnknown ? [] : droppedVolumeWarnings(service, changes),
+    ...hasUnknown(changes) ? [] : droppedVolumeWarnings(service, changes),
   ];
 }
 
 /**
- * Returns warnings if a release drops the previous release's access list or sandbox. Returns none if either side is
+ * Returns warnings if a release loosens the previous release's access list or sandbox. Returns none if either side is
  * unknown.
  */
 export function guardWarnings(service: string, before?: ServiceGuards | null, after?: ServiceGuards | null): string[] {
   if (!before || !after) return [];
-  const isConfined = ({ capsid }: ServiceGuards): boolean => capsid !== undefined && capsid.sandbox !== "off";
-  const access = before.allow !== undefined && after.allow === undefined;
-  return openingWarnings(service, { access, sandbox: isConfined(before) && !isConfined(after) });
-}
-
-function openingWarnings(service: string, lifted: { access: boolean; sandbox: boolean }): string[] {
-  return [
-    lifted.access && `${service} opens to every caller: the release before has [cell.access], and this one has not`,
-    lifted.sandbox &&
-    `${service} gets to see the whole machine, and the release before saw only its own files. See [cell.capsid]`,
-  ].filter((line) => line !== false);
+  const textsOf = ({ allow, capsid }: ServiceGuards): Map<string, string> =>
+    settingTexts({ access: { allow }, capsid })
+      .set("sandbox", capsid !== undefined && capsid.sandbox !== "off" ? "own files" : "whole machine");
+  const old = textsOf(before);
+  const next = textsOf(after);
+  const changes = [...new Set([...old.keys(), ...next.keys()])].filter((key) => old.get(key) !== next.get(key))
+    .map((key) => ({ key, before: old.get(key) ?? null, after: next.get(key) ?? null }));
+  return lostProtections(service, changes);
 }
 
 /** Returns the warning for replacing a release whose access list and sandbox are unknown. */

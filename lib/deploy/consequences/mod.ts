@@ -2,11 +2,11 @@
 export { noteMissingBackup, warnOfBackup } from "./backup_warning.ts";
 export {
   changedNames,
-  leftBackup,
   lossWarnings,
   mergedChanges,
   NAMED_PREFIXES,
   reportChanges,
+  rollbackOpenings,
   unknownGuardsWarning,
   VARIABLE_PREFIX,
 } from "./change_summary.ts";
@@ -14,7 +14,7 @@ export { droppedTableWarning, fewNodesWarnings, neededCopyWarnings, STAY_UP_ADVI
 export { backlogWarnings, knownParties, removalWarnings, rollbackWarnings } from "./event_warnings.ts";
 export * from "./file_warnings.ts";
 export { downtimeOf, warnOfNodes, warnOfNoOffer, warnOfPorts } from "./node_warnings.ts";
-export * from "./opened_site.ts";
+export { brokenCallers, callersOf, outsideImports } from "./outside_callers.ts";
 export { warnOfBareNodes, warnOfTakeoverLosses, warnOfUnchangedNodes } from "./other_deployments.ts";
 export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_variables.ts";
 export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";

@@ -68,7 +68,7 @@ export async function warnOfTakeoverLosses(
   if (own?.isDeployed || deployedOn.length > 1) {
     for (const { node, guards } of all) {
       const texts = guardWarnings(`${service} on ${node}`, guards, { ...after, ...own?.guards });
-      report(context, "settings-lost", service, texts);
+      report(context, "protection-lost", service, texts);
     }
   }
   // No further warning is needed if the service is not deployed on this node. The agent then fetches the other nodes'

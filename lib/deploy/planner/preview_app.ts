@@ -11,7 +11,7 @@ import {
 import { NO_EVENTS } from "../../schema/mod.ts";
 import type { HttpSite, PortRoute, ServiceImports } from "../../service/agent_api/mod.ts";
 import { deployedMembers, findByHand, membersOf } from "../app/mod.ts";
-import { mergedChanges } from "../consequences/mod.ts";
+import { callersOf, mergedChanges, outsideImports } from "../consequences/mod.ts";
 import {
   type DeployContext,
   type DeployOptions,
@@ -23,7 +23,6 @@ import {
 import { refusalOf } from "../packages/mod.ts";
 import { chooseTarget, previewRelease } from "../targets/mod.ts";
 import type { AppOverview, PlannedService } from "./draft.ts";
-import { callersOf, outsideImports } from "./outside_callers.ts";
 
 /** The number of concurrent previews. An agent accepts only a few package uploads at a time. */
 const PREVIEWS_AT_ONCE = 3;

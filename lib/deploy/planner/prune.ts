@@ -3,11 +3,10 @@ import type { ServiceLinks } from "../../project/app/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 import { deployedMembers } from "../app/mod.ts";
-import { removalWarnings } from "../consequences/mod.ts";
+import { callersOf, removalWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { generatedSecretsOf } from "../secrets/mod.ts";
 import type { Draft } from "./draft.ts";
-import { callersOf } from "./outside_callers.ts";
 import { otherName } from "./prefix_checks.ts";
 
 /** Throws FAILED_PRECONDITION if `--prune` would remove a service that is still needed, and warns of what it deletes. */

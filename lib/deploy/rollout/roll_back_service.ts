@@ -1,16 +1,9 @@
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, requireKept } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import {
-  confirmIfSiteOpens,
-  type ConfirmOpening,
-  droppedTableWarning,
-  knownParties,
-  leftBackup,
-  lossWarnings,
-  rollbackWarnings,
-} from "../consequences/mod.ts";
+import { brokenCallers, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
+import { confirmIfHarmful, type ConfirmRollback } from "./confirm_rollback.ts";
 import { meansCluster } from "./means_cluster.ts";
 import { requireReleases } from "./node_release.ts";
 import { attribute } from "./release_author.ts";
@@ -48,7 +41,7 @@ interface RollbackOptions {
   readonly to: number | undefined;
   readonly on: string | undefined;
   readonly roles: readonly RoleEntry[];
-  readonly confirmOpening: ConfirmOpening;
+  readonly confirmOpening: ConfirmRollback;
 }
 
 /** Starts to bring back the release `to`, or else the one before the current release. */
@@ -56,7 +49,7 @@ export async function beginRollback(
   context: Context,
   service: string,
   before: ReleaseHistory,
-  { to, on, roles, confirmOpening }: RollbackOptions,
+  { to, on, roles, confirmOpening: confirm }: RollbackOptions,
 ): Promise<BegunRollback> {
   const { agent } = context;
   // With `--on`, skip the check of event types. They are read from the release's package, which another node does not
@@ -64,7 +57,7 @@ export async function beginRollback(
   const parties = on === undefined ? await knownParties(context) : [];
   // A rollback is an emergency, so it continues even if the preview fails.
   const preview = await agent.previewRollback(service, to).catch(() => undefined);
-  if (preview !== undefined) await confirmIfSiteOpens(preview, confirmOpening);
+  if (preview !== undefined) await confirmIfHarmful(preview, confirm, await brokenCallers(context, preview, [service]));
   const answer = await agent.rollback(service, to);
   await attribute(context, answer);
   if (preview === undefined) report(context, "no-preview", service, "the agent cannot say what this rollback removes");
@@ -77,12 +70,7 @@ export async function beginRollback(
   }
   const changesHosts = preview?.changes.some(({ key }) => key === "http.hosts" || key === "http.redirect_from") ??
     false;
-  const leavesBackup = preview !== undefined && leftBackup(preview.changes) !== undefined;
-  if (before.copies === undefined || answer.action === "unchanged") {
-    return { answer, changesHosts, leavesBackup, meetsNewerData: false };
-  }
-  report(context, "data-not-rewound", service, `${service}: the data is not rewound`);
-  const isCopied = (await agent.kept(service))?.copies !== undefined;
-  if (!isCopied) answer.warnings.push(droppedTableWarning(service));
-  return { answer, changesHosts, leavesBackup, meetsNewerData: isCopied };
+  const meetsNewerData = before.copies !== undefined && answer.action !== "unchanged";
+  if (meetsNewerData) report(context, "data-not-rewound", service, `${service}: the data is not rewound`);
+  return { answer, changesHosts, leavesBackup: false, meetsNewerData };
 }

@@ -3,7 +3,6 @@ import { BACKUP_KEY_SECRET, beforeReleaseOf, dataSettings, packageManifest } fro
 import type { DeployPreview, KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
 import { findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 import {
-  droppedTableWarning,
   fewNodesWarnings,
   mergedChanges,
   reportIfUnvisited,
@@ -73,10 +72,7 @@ export async function previewInCluster(
       "--canary: the agent is too old for canaries of kept services. Upgrade it first",
     );
   }
-  if (before?.copies !== undefined && dataSettings(config) === undefined) {
-    if (!built.hasConfig) throw noConfigError(service);
-    report(context, "copies-dropped", service, droppedTableWarning(service));
-  }
+  if (before?.copies !== undefined && !built.hasConfig) throw noConfigError(service);
   if (before === null) {
     if (options.dryRun && preview?.isNew === false) {
       report(context, "would-adopt", service, `${service} would be taken over from a deployment by hand`);

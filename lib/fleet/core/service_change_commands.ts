@@ -408,7 +408,7 @@ export class ServiceChanges {
   #hasFallback(service: string, earlier: Release, conditions: Conditions): boolean {
     const plan = this.require(service);
     const [fallback] = this.proved(service);
-    if (fallback === undefined || fallback.id === earlier.id) return false;
+    if (fallback === undefined || (fallback.id === earlier.id && fallback.package === earlier.package)) return false;
     // An owner that is not up may have been interrupted, which would fail every trial. See owner_recovery.ts.
     const endsCopies = plan.size.hasCopies && !conditions.hasCopies;
     if (endsCopies && this.core.report(plan).service.up === 0) return false;

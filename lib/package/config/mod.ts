@@ -21,6 +21,7 @@ export {
   publicPortsOf,
   withStaticRoot,
 } from "./program_settings.ts";
+export { MIN_COPIES_DEFAULT, withProtections } from "./protections.ts";
 export { openingTimeMs, releaseSettings } from "./release_settings.ts";
 export {
   assertCapsidPaths,
@@ -48,4 +49,5 @@ export {
   stagedEvents,
   stagedServiceName,
 } from "./stage_config.ts";
+export * from "./stricter_values.ts";
 export { versionNeeds } from "./version_needs.ts";

@@ -300,7 +300,7 @@ export interface FleetApi {
   releases(service: string): Promise<KeptRelease[]>; // @remote @idempotent
   /**
    * Brings back the code of an earlier release under a new number, by default of the one before. Also for a service that is
-   * deployed on this node alone. Throws NOT_FOUND.
+   * deployed on this node alone. Of the present and the earlier protections it keeps the stricter. Throws NOT_FOUND.
    */
   rollback(service: string, to?: number): Promise<KeepAnswer>; // @remote
   /** Gives the replicas of one node to another. Throws FAILED_PRECONDITION where data would stay behind, or `to` does not fit. */

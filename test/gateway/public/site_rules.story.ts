@@ -55,7 +55,7 @@ function deploy(keys: string, ...options: string[]): Promise<Finished> {
     "web/cell.toml",
     `[cell.http]\n${hosts}\nstatic = "dist"\nmethods = "/rpc"\nerror_page = "down.html"\n${keys}`,
   );
-  return board.ok(["deploy", "web", "--on", "board", ...options]);
+  return board.ok(["deploy", "web", "--on", "board", "--yes", ...options]);
 }
 
 function visit(path: string, headers: Record<string, string> = {}, at = port): Promise<Response> {

@@ -86,7 +86,11 @@ export class AppsService implements AppsApi {
     const record = view.apps().latest(service);
     if (record?.app !== app) throw new CellError("NOT_FOUND", `restoring ${service}: ${app} has not deployed it`);
     const { release, sizing, isPending } = record;
-    if (release > 0) return await editor.rollback(service, release, sizing ? deployedSettings(sizing) : {});
+    if (release > 0) {
+      // A pending deploy has failed, and perhaps because of a new protection.
+      const restored = sizing ? deployedSettings(sizing) : {};
+      return await editor.rollback(service, release, { restored, isExact: isPending });
+    }
     if (!isPending) await editor.resize(service, () => ({ isStopped: true }));
     else if (view.services.current(service) !== undefined) {
       await editor.withdraw(service, () => artifacts.manager.settings.waitAgain(service, fleet.current(service)));

@@ -14,7 +14,14 @@ import {
 } from "../../../package/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
-import { assertCanaryRequest, codeOf, type LocalServices, waitForSecretsTrial } from "../../services/mod.ts";
+import {
+  assertCanaryRequest,
+  codeOf,
+  type LocalServices,
+  type ProtectedPackage,
+  protectedPackage,
+  waitForSecretsTrial,
+} from "../../services/mod.ts";
 import { checkBounds } from "../../deployed/mod.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
@@ -65,6 +72,13 @@ export class DeployChecks implements DeployPort {
     const kept = await this.local.sealed.variablesOf(service, { env: {}, marks: { sealed } });
     // If this node cannot decrypt the service's variables, assume that they set PATH.
     return conditionsOfPackage(manifest, Bun.deepEquals(kept, UNREADABLE) ? { PATH: "" } : kept);
+  }
+
+  async protect(service: string, earlier: string, present: readonly string[]): Promise<ProtectedPackage> {
+    await this.#manifestOf(service, earlier);
+    // `protectedPackage` passes over a package that no node can send.
+    await Promise.allSettled(present.map((sha256) => this.#manifestOf(service, sha256)));
+    return await protectedPackage(earlier, present);
   }
 
   assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void> {

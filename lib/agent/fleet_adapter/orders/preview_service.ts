@@ -9,14 +9,17 @@ import { decodeRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, isMachineTerm, orElse } from "../../../base/mod.ts";
 import type { Variables } from "../../../fleet/artifacts/mod.ts";
 import type { ReleaseArtifacts, Sizing } from "../../../fleet/mod.ts";
-import { packageManifest } from "../../../package/mod.ts";
+import { packageManifest, packageSchema } from "../../../package/mod.ts";
+import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
 import type { AgentService } from "../../api/mod.ts";
 import {
+  comparedManifest,
   earlierRelease,
   forcedOverlapWarnings,
   type LocalServices,
   previewOf,
   previousOf,
+  protectedRelease,
   type ServiceDescription,
 } from "../../services/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
@@ -81,7 +84,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     const { sealed } = this.local;
     const stored = await deployedByHand(this.local, this.parts.fleet, service);
     if (stored === undefined) return await this.#previewKeptRollback(service, to);
-    const earlier = earlierRelease(stored, to);
+    const { earlier, warnings } = await protectedRelease(stored, earlierRelease(stored, to));
     const current = previousOf(stored.releases, earlier)!;
     const describe = async (release: ReleaseCode): Promise<ServiceDescription> => ({
       ...release,
@@ -89,7 +92,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       settings: {},
     });
     const secrets = await sealed.secretNames(service, current.marks.sealed);
-    return previewOf(service, await describe(current), await describe(earlier), { secrets });
+    return await rollbackPreview(service, await describe(current), await describe(earlier), secrets, warnings);
   }
 
   async guards(service: string): Promise<ServiceGuards | null> {
@@ -108,13 +111,17 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
 
   async #previewKeptRollback(service: string, to: number | undefined): Promise<DeployPreview> {
     const current = await this.#keptRelease(service);
-    const found = current && this.parts.fleet.view?.services.earlier(service, to);
-    if (current === undefined || found === undefined) {
+    const changes = this.parts.fleet.view?.services;
+    if (current === undefined || changes === undefined) {
       throw new CellError("NOT_FOUND", `rolling ${service} back: it has no release here or in the cluster`);
     }
-    const earlier = { ...current, package: found.package, settings: found.settings };
-    // Ignore a failed download. The preview then shows the package's access and sandbox settings as unknown.
-    await this.parts.artifacts.obtain({ ...earlier, settings: undefined }).catch(() => {});
+    const found = changes.earlier(service, to);
+    const { earlier: { package: sha256 }, warnings } = await this.parts.editor.protectedRelease(
+      changes,
+      service,
+      found,
+    );
+    const earlier = { ...current, package: sha256, settings: found.settings };
     const describe = async (release: ReleaseArtifacts): Promise<ServiceDescription> => ({
       package: release.package,
       marks: {},
@@ -122,7 +129,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       settings: {},
     });
     const secrets = await this.local.sealed.secretNames(service, current.settings);
-    return previewOf(service, await describe(current), await describe(earlier), { secrets });
+    return await rollbackPreview(service, await describe(current), await describe(earlier), secrets, warnings);
   }
 
   /**
@@ -156,6 +163,23 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   async #variablesOf(release: ReleaseArtifacts): Promise<Variables> {
     return await this.parts.artifacts.manager.settings.variablesOf(release).catch(() => undefined) ?? UNREADABLE;
   }
+}
+
+async function rollbackPreview(
+  service: string,
+  current: ServiceDescription,
+  earlier: ServiceDescription,
+  secrets: readonly string[],
+  warnings: readonly string[],
+): Promise<DeployPreview> {
+  const preview = previewOf(service, current, earlier, { secrets });
+  const compared = { ...preview, warnings: [...warnings, ...preview.warnings ?? []] };
+  // The preview shows the settings of an unreadable package as unknown.
+  if (comparedManifest(current.package) === undefined) return compared;
+  const schema = await packageSchema(earlier.package);
+  const paths = compareServedSchemas(await packageSchema(current.package), schema)
+    .filter(({ compatible }) => !compatible).map(({ path }) => path);
+  return paths.length === 0 ? compared : { ...compared, breaks: { species: schema.species, paths } };
 }
 
 function describeSize(size: Sizing): Pick<ServiceDescription, "settings" | "cluster"> {

@@ -1,6 +1,6 @@
 import { CellError, CLUSTER_SERVICES, nameList } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
-import type { ServiceImports } from "../../service/agent_api/mod.ts";
+import type { DeployPreview, ServiceImports } from "../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 
@@ -24,13 +24,34 @@ export async function outsideImports(context: Context, replaced: readonly string
 /**
  * Returns the services that import from `callee`. With `changes`, returns only those whose imports the changes break.
  */
-export function callersOf(callee: string, all: readonly ServiceImports[], changes?: readonly Change[]): string[] {
+export function callersOf(
+  callee: string,
+  all: readonly ServiceImports[],
+  changes?: readonly Pick<Change, "path" | "compatible">[],
+): string[] {
   const isBroken = (name: string): boolean =>
     changes?.some(({ path, compatible }) =>
       !compatible && (name === "*" || name === "default" || `${path}.`.startsWith(`${name}.`))
     ) ?? true;
   const callers = all.filter(({ imports }) => Object.hasOwn(imports, callee) && imports[callee]!.some(isBroken));
   return [...new Set(callers.map(({ service }) => service))].sort();
+}
+
+/**
+ * Returns a line if a rollback breaks deployed services other than `replaced`. A caller that was built against the earlier
+ * types fits them, whatever the present release has added.
+ */
+export async function brokenCallers(
+  context: Context,
+  { service, breaks }: DeployPreview,
+  replaced: readonly string[],
+): Promise<string[]> {
+  if (breaks === undefined) return [];
+  const others = await outsideImports(context, replaced);
+  const newer = others.filter(({ species }) => species?.[service] !== breaks.species);
+  const callers = callersOf(service, newer, breaks.paths.map((path) => ({ path, compatible: false })));
+  if (callers.length === 0) return [];
+  return [`The earlier types of ${service} break the calls of ${nameList(callers)}. Roll callers back first`];
 }
 
 /**

@@ -1,0 +1,18 @@
+import type { DeployPreview } from "../../service/agent_api/mod.ts";
+import { rollbackOpenings } from "../consequences/mod.ts";
+
+/** Shows what a rollback would open or break, and throws unless the user agrees. */
+export type ConfirmRollback = (consequences: string) => Promise<void>;
+
+/**
+ * Calls `confirm` if the rollback of this preview opens something that the agent cannot keep closed, or has other
+ * `consequences`. Unlike a deploy, a rollback shows its user no `cell.toml`, and a warning would come too late.
+ */
+export async function confirmIfHarmful(
+  preview: DeployPreview,
+  confirm: ConfirmRollback,
+  consequences: readonly string[] = [],
+): Promise<void> {
+  const lines = [...rollbackOpenings(preview), ...consequences];
+  if (lines.length > 0) await confirm(lines.map((line) => `${line}.`).join("\n"));
+}
