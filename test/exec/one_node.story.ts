@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PtyCommand } from "../../cmd/testing/pty_command.ts";
 import { processEntry, textIfReadable } from "../../lib/host/sys/mod.ts";
-import { COMMAND, CommandMachine, until } from "../harness/mod.ts";
+import { COMMAND, CommandMachine, processesOf, until } from "../harness/mod.ts";
 
 const story = test.skipIf(process.platform !== "linux");
 let machine: CommandMachine;
@@ -142,10 +142,11 @@ story("signals pass, and all processes end with the caller", async () => {
   await trapping.stdout.getReader().read();
   trapping.kill("SIGUSR2");
   expect(await trapping.exited).toBe(9);
-  const left = shell("setsid sleep 9999 & echo $! > draft; mv draft pid; wait");
-  await until(() => existsSync(pathOf("app/pid")), "the daemon");
+  const left = shell("setsid sleep 9999 & wait");
+  // The shell would name the pid that the daemon has in its sandbox.
+  const isDaemon = (pid: number): boolean => textIfReadable(`/proc/${pid}/cmdline`) === "sleep\x009999\x00";
+  const pid = await until(() => processesOf(machine.home).find(isDaemon), "the daemon");
   left.kill("SIGKILL");
-  const pid = Number(readFileSync(pathOf("app/pid"), "utf8"));
   await until(() => processEntry(pid)?.isZombie ?? true, "its end");
 });
 

@@ -36,10 +36,6 @@ test("a level that is insisted on is not replaced by another one", () => {
   }
 });
 
-test("Landlock says that it keeps the network of the cluster only in part", () => {
-  expect(choose(["landlock"], { network: "cluster" }).warnings).toEqual([expect.stringContaining("UDP")]);
-});
-
 test("only the owner's stored package without settings sees the machine", () => {
   expect([choose(BOTH).view, choose(BOTH, {}).view, choose(BOTH, undefined, true).view]).toEqual([
     "machine",

@@ -99,11 +99,8 @@ function levelOf({ sandbox, network }: CapsidSettings, problemOf: LevelProblem):
   throw new CellError("FAILED_PRECONDITION", `[cell.capsid] ${key} needs ${level}, but ${problem}. ${DOCTOR}`);
 }
 
-function shortfalls({ sandbox, network }: CapsidSettings, level: SandboxLevel, problemOf: LevelProblem): string[] {
-  if (level === "bubblewrap" || sandbox === "off") return [];
-  if (level === "landlock") {
-    return network === "all" ? [] : [`network = "${network}": Landlock closes TCP at most, and leaves UDP open`];
-  }
+function shortfalls({ sandbox }: CapsidSettings, level: SandboxLevel, problemOf: LevelProblem): string[] {
+  if (level !== "none" || sandbox === "off") return [];
   const why = [...new Set([problemOf("bubblewrap"), problemOf("landlock")])].join(", and ");
   return [`it runs without a sandbox, since ${why}. ${DOCTOR}`];
 }

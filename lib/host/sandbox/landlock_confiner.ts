@@ -1,5 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { anonymousFile, canMount, type Capability, LANDLOCK_ALL_THREADS_ABI, landlockAbi } from "../sys/mod.ts";
+import { isWithin } from "./allowed_path_checks.ts";
 import { guardsDevices } from "./device_guard.ts";
 import { landlockGrants, type PathRule, withoutLinks } from "./landlock_grants.ts";
 import { type LaunchOrder, SIGNALS_ONLY } from "./landlock_launcher.ts";
@@ -8,11 +9,11 @@ import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
 import { temporaryFolderOf } from "./running_sandbox_records.ts";
 
 const SIGNALS_ABI = 6;
+const SHARED_MEMORY = "/dev/shm";
 
 /** The protections that later versions of Landlock have added. */
 const ADDITIONS = [
   { abi: 3, linux: "6.2", protects: "truncating files" },
-  { abi: 4, linux: "6.7", protects: "TCP ports" },
   { abi: SIGNALS_ABI, linux: "6.12", protects: "signals and abstract sockets" },
 ] as const;
 
@@ -83,23 +84,41 @@ function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): L
   // The capabilities of a user namespace serve only the mounts.
   const hasUserNamespace = plan.mounts !== undefined && !canMount();
   const order: LaunchOrder = {
-    grants: landlockGrants([
-      ...seesMachine ? MACHINE_VIEW : OWN_VIEW,
-      ...(plan.list ?? []).map((path): PathRule => [path, "list"]),
-      ...plan.hidden.map((path): PathRule => [path, "none"]),
-      ...plan.read.map((path): PathRule => [path, "read"]),
-      ...[...plan.write, ...Object.values(temporary)].map((path): PathRule => [path, "write"]),
-    ]),
+    grants: [
+      ...sharedMemoryGrants(plan),
+      ...landlockGrants([
+        ...seesMachine ? MACHINE_VIEW : OWN_VIEW,
+        ...(plan.list ?? []).map((path): PathRule => [path, "list"]),
+        ...plan.hidden.map((path): PathRule => [path, "none"]),
+        ...plan.read.map((path): PathRule => [path, "read"]),
+        ...[...plan.write, ...Object.values(temporary)].map((path): PathRule => [path, "write"]),
+      ]),
+    ],
     allowsTcp: plan.network === "all",
     reachesOutside: plan.reachesOutside,
     capabilities: seesMachine && !hasUserNamespace ? ROOT_KEEPS : [],
     mounts: plan.mounts ?? [],
     guardsDevices: guardsDevices(plan.view),
-    env: { ...worker.env, ...temporary },
+    // Git fails on a /etc/gitconfig that it can see and not read.
+    env: {
+      ...!seesMachine && !plan.read.includes("/etc/gitconfig") && { GIT_CONFIG_NOSYSTEM: "1" },
+      ...worker.env,
+      ...temporary,
+    },
   };
   const files = [...worker.files, anonymousFile(JSON.stringify(order))];
   const start = hasUserNamespace ? mountingLauncher(launcher) : launcher;
   return { command: [...start, String(2 + files.length), ...worker.command], env: {}, files };
+}
+
+/**
+ * Lets the owner's service create POSIX semaphores, which Python's `multiprocessing` needs. All programs share the
+ * folder, so the service may not list it.
+ */
+function sharedMemoryGrants({ view, isInstalled, hidden }: SandboxPlan): LaunchOrder["grants"] {
+  const isClosed = view === "machine" || isInstalled ||
+    hidden.some((place) => isWithin(place, withoutLinks(SHARED_MEMORY)));
+  return isClosed ? [] : [{ path: SHARED_MEMORY, access: "unlisted" }];
 }
 
 /**

@@ -41,6 +41,6 @@ test("a read-only path keeps its parent readable", () => {
 
 test("each version of Landlock names the kernels that close its gaps", () => {
   expect(landlockGaps(2)).toHaveLength(3);
-  expect(landlockGaps(3)).toEqual(["TCP ports (Linux 6.7)", "signals and abstract sockets (Linux 6.12)"]);
+  expect(landlockGaps(3)).toEqual(["signals and abstract sockets (Linux 6.12)"]);
   expect(landlockGaps(6)).toEqual([]);
 });

@@ -2,14 +2,14 @@ import { readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { isHungMountPoint } from "../home/mod.ts";
-import type { LandlockAccess, LandlockRules } from "../sys/mod.ts";
+import type { LandlockRules } from "../sys/mod.ts";
 
 /** The access levels in ascending order. */
 const ACCESSES = ["none", "list", "read", "write"] as const;
 const UNREACHABLE = ["ENOENT", "ENOTDIR", "EACCES", "ELOOP"];
 
 /** The access to a path and everything below it, unless a rule for a deeper path says otherwise. */
-export type PathRule = readonly [path: string, access: LandlockAccess | "none"];
+export type PathRule = readonly [path: string, access: typeof ACCESSES[number]];
 
 type Access = PathRule[1];
 type Grant = LandlockRules["grants"][number];

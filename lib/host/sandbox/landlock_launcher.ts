@@ -95,7 +95,7 @@ function obey(fd: number): LaunchOrder["env"] {
   if (order.guardsDevices) guardDevices();
   dropPrivileges(order.capabilities);
   restrictByLandlock(order);
-  restrictBySeccomp();
+  restrictBySeccomp({ sharesPids: true, isOffline: !order.allowsTcp });
   return order.env;
 }
 

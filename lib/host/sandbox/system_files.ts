@@ -10,6 +10,7 @@ const SETTINGS = [
   ["nsswitch.conf", "protocols", "services", "timezone", "os-release", "mime.types", "locale.alias", "terminfo"],
   ["ssl/certs", "ssl/cert.pem", "ssl/openssl.cnf", "pki/tls/certs", "pki/tls/cert.pem", "pki/ca-trust"],
   ["ca-certificates", "pki/tls/openssl.cnf", "pki/java", "crypto-policies"],
+  ["ssh/ssh_config", "ssh/ssh_config.d", "ssh/ssh_known_hosts"],
   ["fonts", "papersize", "chromium.d", "libreoffice", "ImageMagick-6", "ImageMagick-7", "R", "php.ini", "php.d"],
 ].flat().map((name) => `/etc/${name}`);
 /** What the system's packages install outside /usr, and the description of the processors that thread pools read. */

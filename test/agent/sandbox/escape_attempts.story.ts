@@ -8,6 +8,8 @@ import { landlockAbi } from "../../../lib/host/sys/mod.ts";
 import { Machine, processesOf, until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";
 import { deployProbe, outcome } from "./deploy_probe.ts";
+import { deployStored } from "./deploy_stored.ts";
+import { PROBE } from "./probe_service.ts";
 import { lacksLevel } from "./skip_unsupported_levels.ts";
 
 setDefaultTimeout(180_000);
@@ -58,7 +60,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
       await machine.ok(["up"], { env: level === "landlock" ? { PATH: pathWithoutBubblewrap(machine) } : {} });
       await Promise.all([
         machine.deploy("neighbour", NEIGHBOUR, ["--env", "PASSWORD=open-sesame"]),
-        deployProbe(machine, "machine", ""),
+        deployStored(machine, machine.write("machine/machine.ts", PROBE)),
         deployProbe(machine, "own", LIMITS),
         machine.ok(["gateway", "token", "create", "--observe"]),
       ]);

@@ -17,6 +17,7 @@ import { dirname, join } from "node:path";
 import { storedSandboxes } from "../../../lib/host/sandbox/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { Load, NodeMachine } from "../harness/mod.ts";
+import { deployStored } from "./deploy_stored.ts";
 import { lacksLevel } from "./skip_unsupported_levels.ts";
 import { tenant } from "./tenant_service.ts";
 
@@ -37,12 +38,12 @@ describe.skipIf(lacksLevel("bubblewrap"))("with bubblewrap", () => {
     // The data of a neighbour that was moved to another disk.
     mkdirSync(at("home/data"), { recursive: true, mode: 0o700 });
     symlinkSync(at("disk"), at("home/data/neighbour"));
-    await machine.ok([...tenant(machine, "plain"), "--env", "TOKEN=hunter2"]);
+    await deployStored(machine, tenant(machine, "plain")[1]!, { TOKEN: "hunter2" });
     await machine.ok(tenant(machine, "own", [`read = ["${at("photos")}"]`, `write = ["${at("out")}"]`]));
   });
   afterAll(() => machine[Symbol.asyncDispose]());
 
-  test("without settings a service sees the machine, but of the home only its own", async () => {
+  test("a package of an earlier release without settings sees the machine, but of the home only its own", async () => {
     expect(await sh("plain", `cat ${at("diary")} && touch ${at("new")}`)).toBe("diary");
     expect(existsSync(at("new"))).toBe(true);
     expect(await sh("plain", "cd $CELL_HOME; echo * keys/* data/* logs/*")).toBe(
@@ -51,7 +52,7 @@ describe.skipIf(lacksLevel("bubblewrap"))("with bubblewrap", () => {
     expect(await sh("plain", `cat ${at("disk/secret")}`)).toContain("No such file");
   });
 
-  test.skipIf(process.geteuid?.() !== 0)("a service of root still gives files away", async () => {
+  test.skipIf(process.geteuid?.() !== 0)("such a service of root gives files away", async () => {
     expect(await sh("plain", `touch ${at("given")} && chown 65534 ${at("given")}`)).toBe("");
     expect(statSync(at("given")).uid).toBe(65534);
   });

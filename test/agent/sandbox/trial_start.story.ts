@@ -80,7 +80,7 @@ describe.skipIf(LEVELS.some(lacksLevel))("the trial start", () => {
       port: 0,
       fetch: ({ url }) => new Response(String(paths.push(new URL(url).pathname))),
     });
-    for (const [name, capsid] of [["calls-open", ""], ["calls-boxed", "[cell.capsid]"]] as const) {
+    for (const [name, capsid] of [["calls-open", '[cell.capsid]\nsandbox = "off"'], ["calls-boxed", ""]] as const) {
       service(name, capsid);
       machine.write(`${name}/node_modules/resizer/package.json`, '{"name":"resizer","type":"module"}');
       const source = `await fetch("${server.url}${name}").catch(() => {});\nexport const width = 64;`;
@@ -90,9 +90,9 @@ describe.skipIf(LEVELS.some(lacksLevel))("the trial start", () => {
     expect(new Set(paths)).toEqual(new Set(["/calls-open"]));
   });
 
-  test("of a service without settings gets the machine, but neither the home nor the agent", async () => {
+  test("of a service without settings gets only the project", async () => {
     await machine.ok(["deploy", service("plain", "")]);
-    expect(await packedBy("plain")).toEqual(["seen.diary", "seen.dotenv", "seen.start"]);
+    expect(await packedBy("plain")).toEqual(["seen.start"]);
   });
 
   test("of a service without a sandbox gets everything", async () => {

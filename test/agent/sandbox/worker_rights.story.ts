@@ -8,20 +8,22 @@ import { until } from "../../harness/mod.ts";
 import { sharedDescriptorsOf } from "../../shm/harness/mod.ts";
 import { NodeMachine } from "../harness/mod.ts";
 import { deployProbe, outcome } from "./deploy_probe.ts";
+import { deployStored } from "./deploy_stored.ts";
+import { PROBE } from "./probe_service.ts";
 import { lacksLevel } from "./skip_unsupported_levels.ts";
 
 setDefaultTimeout(180_000);
 
+/** The `cell.toml` of each probe. A package of an earlier release has no sandbox settings at all. */
 const SETTINGS = {
-  bubblewrap: '[cell.capsid]\nsandbox = "bubblewrap"\n',
+  bubblewrap: "[cell.capsid]\n",
   landlock: '[cell.capsid]\nsandbox = "landlock"\n',
-  default: "",
+  earlier: undefined,
   off: '[cell.capsid]\nsandbox = "off"\n',
 };
 const COLUMNS = Object.keys(SETTINGS);
 const OFFLINE = ["bubblewrap", "landlock"] as const;
-/** The versions of Landlock that guard TCP, and signals and abstract sockets. */
-const TCP_ABI = 4;
+/** The version of Landlock that guards signals and abstract sockets. */
 const SCOPES_ABI = 6;
 
 describe.skipIf(lacksLevel("bubblewrap") || lacksLevel("landlock"))("a worker", () => {
@@ -38,7 +40,8 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksLevel("landlock"))("a worker", 
     machine = await NodeMachine.up();
     for (const [name, toml] of Object.entries(SETTINGS)) {
       await machine.ok(["secret", "set", name, "PASSWORD", "--new"], { stdin: `of ${name}` });
-      await deployProbe(machine, name, toml, ["--env", "MODE=test"]);
+      if (toml === undefined) await deployStored(machine, machine.write(`${name}/${name}.ts`, PROBE), { MODE: "test" });
+      else await deployProbe(machine, name, toml, ["--env", "MODE=test"]);
       probes.set(name, await machine.connect(name));
     }
   });
@@ -101,7 +104,7 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksLevel("landlock"))("a worker", 
     expect(await ofEach("dial", abstract)).toEqual([true, landlockAbi() < SCOPES_ABI, true, true]);
   });
 
-  test('reaches loopback with network = "all", and under Landlock always over UDP', async () => {
+  test('reaches loopback only with network = "all", over TCP and UDP', async () => {
     const senders = new Set<string>();
     using tcp = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data() {} } });
     const udp = await Bun.udpSocket({
@@ -115,12 +118,13 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksLevel("landlock"))("a worker", 
     }
     expect(await ofEach("dial", tcp.port)).toEqual([true, true, true, true]);
     expect(await succeeds("offline-bubblewrap", "dial", tcp.port)).toBe(false);
-    expect(await succeeds("offline-landlock", "dial", tcp.port)).toBe(landlockAbi() < TCP_ABI);
-    // The datagram that must not arrive is sent first.
-    const reaching = ["offline-landlock", ...COLUMNS];
-    for (const probe of ["offline-bubblewrap", ...reaching]) await tries(probe, "sendDatagram", udp.port, probe);
-    await until(() => reaching.every((probe) => senders.has(probe)), "the datagrams");
-    expect(senders).toEqual(new Set(reaching));
+    expect(await succeeds("offline-landlock", "dial", tcp.port)).toBe(false);
+    // The datagrams that must not arrive are sent first.
+    for (const probe of [...OFFLINE.map((level) => `offline-${level}`), ...COLUMNS]) {
+      await tries(probe, "sendDatagram", udp.port, probe);
+    }
+    await until(() => COLUMNS.every((probe) => senders.has(probe)), "the datagrams");
+    expect(senders).toEqual(new Set(COLUMNS));
   });
 
   test("reads local.key, which opens no memory of another process", async () => {

@@ -92,7 +92,7 @@ export function examineLandlock(facts: SandboxFacts): Finding {
   const gaps = landlockGaps(landlockAbi);
   if (gaps.length === 0) return ok(`ABI ${landlockAbi}: files, TCP ports, signals and abstract sockets`);
   const found = landlockAbi === 0 ? "not available" : `ABI ${landlockAbi}: does not restrict ${gaps.join(", ")}`;
-  if (problem === undefined) return ok(`${found}; a service without [cell.capsid] can signal other processes`);
+  if (problem === undefined) return ok(`${found}; services use bubblewrap`);
   if (landlockAbi > 0) return warn(found, "a newer kernel restricts them, and so does bubblewrap");
   if (facts.isLandlockSwitchedOff) {
     return warn(`${found}: it is switched off`, "use bubblewrap, or add `landlock` to the boot option `lsm=`");

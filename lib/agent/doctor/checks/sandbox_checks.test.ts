@@ -52,7 +52,7 @@ test.each<[string, SandboxFacts, string]>([
 });
 
 test("the gaps of Landlock are a warning only where it is the sandbox", () => {
-  const found = expect.stringMatching(/ABI 3: .*TCP ports \(Linux 6\.7\), signals/);
+  const found = expect.stringMatching(/ABI 3: .*signals/);
   expect(examineLandlock({ ...DEBIAN, landlockAbi: 3 })).toMatchObject({ status: "ok", found });
   expect(examineLandlock({ ...MISSING, landlockAbi: 3 })).toMatchObject({ status: "warn", found });
   expect(examineSandbox({ ...MISSING, landlockAbi: 0 }).found).toStartWith("none");

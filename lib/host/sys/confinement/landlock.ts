@@ -6,9 +6,9 @@ import { ownedFile } from "../files/owned_file.ts";
 
 /**
  * A level of access to a file, or to a folder with everything below it. "write" includes "read", and "read" includes
- * "list", which shows only names.
+ * "list", which shows only names. "unlisted" is "write" without "list".
  */
-export type LandlockAccess = "list" | "read" | "write";
+export type LandlockAccess = "list" | "read" | "write" | "unlisted";
 
 /** Everything that a restricted thread may still do with files and TCP. */
 export interface LandlockRules {
@@ -44,6 +44,7 @@ const RIGHTS: { readonly [access in LandlockAccess]: number } = {
   list: READ_DIR,
   read: READ_DIR | READ_FILE | EXECUTE,
   write: ~MAKE_DEVICES,
+  unlisted: ~(MAKE_DEVICES | READ_DIR),
 };
 const UNREACHABLE: ReadonlySet<string | undefined> = new Set(["ENOENT", "ENOTDIR", "EACCES", "ELOOP", "ENOTCONN"]);
 

@@ -31,6 +31,8 @@ export interface FilterOptions {
    * process, sockets that no network namespace confines, and all 32-bit calls. @default false
    */
   readonly isLent?: boolean;
+  /** Whether only Unix and netlink sockets may be opened. Landlock alone would leave UDP open. @default false */
+  readonly isOffline?: boolean;
   /** The CPU architecture to build the filter for. @default this machine's */
   readonly processor?: Processor;
 }
@@ -104,7 +106,11 @@ const REFUSED_IF_LENT: { readonly [name: string]: PerAbi } = {
 };
 const CLONE: PerAbi = [56, 220, 120, 120];
 const CLONE_THREAD = 0x10000;
-const SOCKET: PerAbi = [41, 198, null, null];
+const SOCKET: PerAbi = [41, 198, 359, 281];
+/** The older entry of i386 to all socket calls. It passes its arguments in memory, which a filter cannot read. */
+const SOCKETCALL: PerAbi = [null, null, 102, null];
+/** AF_UNIX and AF_NETLINK. */
+const OFFLINE_FAMILIES = [1, 16];
 /** AF_UNIX, AF_INET and AF_INET6. Others, such as AF_VSOCK, lead out of a network namespace. */
 const LENT_FAMILIES = [1, 2, 10];
 
@@ -120,7 +126,7 @@ const CLONE3 = 435;
 
 const { LOAD, IF_EQUAL, IF_ANY_BIT, RETURN } = BPF;
 const { NUMBER_AT, ARCHITECTURE_AT, FIRST_ARGUMENT_AT } = CALL_DATA;
-const { ALLOW, SKIP, EPERM, ENOSYS } = VERDICT;
+const { ALLOW, SKIP, EPERM, EACCES, ENOSYS } = VERDICT;
 /** The number of `prctl` on x64 and on arm64. */
 const PRCTL = [157, 167] as const;
 const PR_CAP_AMBIENT = 47;
@@ -173,7 +179,7 @@ function applyFilter(filter: Uint8Array): void {
   systemCall("applying a seccomp filter", "prctl", PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program);
 }
 
-function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser, isLent }: FilterOptions): Instruction[] {
+function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser, isLent, isOffline }: FilterOptions): Instruction[] {
   const numbersOf = (calls: readonly PerAbi[]): number[] => calls.flatMap((numbers) => numbers[abi] ?? []);
   const unlessUserNamespace: Instruction[] = [
     [LOAD, FIRST_ARGUMENT_AT],
@@ -191,10 +197,24 @@ function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser, isLent }: FilterO
     ...when(IF_EQUAL, CLONE3, [[RETURN, ENOSYS]]),
     ...numbersOf(Object.values(REFUSED)).flatMap((number) => when(IF_EQUAL, number, [[RETURN, EPERM]])),
     ...isLent ? lentRulesOf(abi) : [],
+    ...isOffline ? offlineRulesOf(abi) : [],
     ...numbersOf(skipped).flatMap((number) => when(IF_EQUAL, number, [[RETURN, SKIP]])),
     ...numbersOf(WITH_CLONE_FLAGS).flatMap((number) => when(IF_EQUAL, number, unlessUserNamespace)),
     ...numbersOf(sharesPids ? [PRLIMIT64] : []).flatMap((number) => when(IF_EQUAL, number, ifOwnProcess)),
     [RETURN, ALLOW],
+  ];
+}
+
+/** The error is that of Landlock for a TCP port. */
+function offlineRulesOf(abi: 0 | 1 | 2 | 3): Instruction[] {
+  const socketcall = SOCKETCALL[abi];
+  return [
+    ...socketcall === null ? [] : when(IF_EQUAL, socketcall, [[RETURN, EACCES]]),
+    ...when(IF_EQUAL, SOCKET[abi]!, [
+      [LOAD, FIRST_ARGUMENT_AT],
+      ...OFFLINE_FAMILIES.flatMap((family) => when(IF_EQUAL, family, [[RETURN, ALLOW]])),
+      [RETURN, EACCES],
+    ]),
   ];
 }
 
