@@ -25,8 +25,7 @@ const P50_RATIO_MAX = 1.1;
 /** By the name of the service: its cell.toml, and the level that it has to get. */
 const SIDES = {
   bare: { toml: '[cell.capsid]\nsandbox = "off"\n', level: "none", title: "a bare worker" },
-  machine: { toml: "", level: "bubblewrap", title: "bubblewrap, the default view" },
-  own: { toml: "[cell.capsid]\n", level: "bubblewrap", title: "bubblewrap, own files" },
+  own: { toml: "", level: "bubblewrap", title: "bubblewrap" },
   landlock: { toml: '[cell.capsid]\nsandbox = "landlock"\n', level: "landlock", title: "Landlock" },
 } as const;
 type Side = keyof typeof SIDES;

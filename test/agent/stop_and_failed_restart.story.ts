@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { shareFolder } from "../harness/mod.ts";
 import { Load, NodeMachine } from "./harness/mod.ts";
 
 let machine: NodeMachine;
@@ -56,7 +57,7 @@ test("what was stopped stays so while its successor is tried, whatever is asked 
 });
 
 test("a restart that fails is undone, and the old instance is looked after as before", async () => {
-  const database = join(machine.folder, "database");
+  const database = join(shareFolder(machine), "database");
   writeFileSync(database, "");
   await machine.deploy(
     "shop",

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import type { EventsStatus } from "../../lib/service/agent_api/mod.ts";
 import { soakSize } from "../../lib/base/testing/mod.ts";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { type ClusterNode, shareFolder, TestCluster, until } from "../harness/mod.ts";
 
 const EVENTS = soakSize(3_000, 100_000);
 /** Each round kills an instance and an agent. */
@@ -59,7 +59,8 @@ test(`${EVENTS} events outlive kill -9 of instances and agents, in the order of 
   await using cluster = await TestCluster.start(3);
   const { nodes } = cluster;
   const [first] = nodes as [ClusterNode];
-  const handled = first.write("handled.txt", "");
+  const handled = first.write("shared/handled.txt", "");
+  shareFolder(first);
   const enough = `${first.folder}/enough`;
   const lines = (): string[] => readFileSync(handled, "utf8").split("\n").slice(0, -1);
   await first.deploy("tally", TALLY, ["--spread", "node", "--replicas", "6", "--env", `HANDLED=${handled}`]);

@@ -14,7 +14,7 @@ import { createClient } from "../../lib/rpc/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
 import { EventOutbox } from "../../lib/service/publishing/event_outbox.ts";
 import { startRealisticCluster } from "../harness/realistic_cluster.ts";
-import { type ClusterNode, type TestCluster, until } from "../harness/mod.ts";
+import { type ClusterNode, shareFolder, type TestCluster, until } from "../harness/mod.ts";
 
 const TEST_MS = 240_000;
 
@@ -69,7 +69,8 @@ describe("on the home stage, or else on loopback", () => {
   beforeAll(async () => {
     cluster = await startRealisticCluster({ home: {}, far: {} });
     [home, far] = cluster.nodes as [ClusterNode, ClusterNode];
-    handled = far.write("handled.txt", "");
+    handled = far.write("shared/handled.txt", "");
+    shareFolder(far);
   }, TEST_MS);
 
   afterAll(() => cluster[Symbol.asyncDispose](), TEST_MS);

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import type { DeadLetter } from "../../lib/service/agent_api/mod.ts";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { type ClusterNode, shareFolder, TestCluster, until } from "../harness/mod.ts";
 
 const TEST_MS = 240_000;
 /** More than one page. */
@@ -77,7 +77,8 @@ test("a drain moves waiting, delayed and dead events, with their order and their
     .toContain(`far has handed ${MANY} waiting events, 1 delayed event and ${MANY} dead letters to home`);
   expect((await far.ok(["down"])).stderr).not.toContain("only copy");
   expect(await delayed()).toBe(before.replace('"far"', '"home"'));
-  const book = home.write("book.txt", "");
+  const book = home.write("shared/book.txt", "");
+  shareFolder(home);
   const booked = () => readFileSync(book, "utf8").split("\n").slice(0, -1).map(Number);
   await home.deploy("ledger", LEDGER, ["--env", `BOOK=${book}`]);
   expect((await home.cell(["events", "retry", "--all", "ledger.book"])).stderr).toContain(`${MANY} events go again`);

@@ -1,7 +1,7 @@
 /** The events for, and on, a node that leaves its cluster and comes back. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { type ClusterNode, shareFolder, TestCluster, until } from "../harness/mod.ts";
 
 const TEST_MS = 240_000;
 
@@ -14,7 +14,8 @@ export const note = method({ on: "${event}" }, () => appendFileSync(process.env.
 test("events wait on both sides until a node that has left is back", async () => {
   await using cluster = await TestCluster.start({ home: {}, far: {} });
   const [home, far] = cluster.nodes as [ClusterNode, ClusterNode];
-  const notes = home.write("notes", "");
+  const notes = home.write("shared/notes", "");
+  shareFolder(home);
   await home.deploy("ledger", recorderOf("paid"), ["--env", `NOTES=${notes}`]);
   await home.deploy("rover", recorderOf("go"), ["--keep", "1", "--where", "node=far", "--env", `NOTES=${notes}`]);
   await home.ok(["stop", "ledger"]);

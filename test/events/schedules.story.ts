@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import type { Health, ScheduleStatus } from "../../lib/service/agent_api/mod.ts";
-import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { ClusterNode, shareFolder, TestCluster, until } from "../harness/mod.ts";
 import { loggedRuns, tickSource } from "./schedule_fixture.ts";
 
 const LIMIT_MS = 4 * MINUTE;
@@ -29,7 +29,7 @@ async function untilResult(node: ClusterNode, id: string, hasSucceeded = true): 
 test.concurrent("an occurrence runs once on two nodes with a store, and not early", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {} });
   const ann = cluster.node("ann");
-  const log = join(ann.folder, "runs");
+  const log = join(shareFolder(ann, cluster.node("bob")), "runs");
   await ann.ok(["deploy", "consensus"]);
   for (const node of cluster.nodes) {
     const { stderr } = await node.deploy("clock", tickSource("* * * * *", log));
@@ -46,7 +46,7 @@ test.concurrent("an occurrence runs once on two nodes with a store, and not earl
 
 test.concurrent("a run that outlives its agent is not repeated, and the next one waits for it", async () => {
   await using node = new ClusterNode("one");
-  const log = join(node.folder, "runs");
+  const log = join(shareFolder(node), "runs");
   await node.up();
   const work = 'fs.writeFileSync(log + ".begun", ""); while (!fs.existsSync(log + ".go")) await Bun.sleep(20);';
   await node.deploy("clock", tickSource(RARELY, log, work).replace("{ cron", "{ timeoutMs: 300_000, cron"));
@@ -64,7 +64,7 @@ test.concurrent("a run that outlives its agent is not repeated, and the next one
 test.concurrent("a program that exits with 3 is a dead letter and a problem, until a retry succeeds", async () => {
   await using node = new ClusterNode("one");
   await node.up();
-  const mended = join(node.folder, "mended");
+  const mended = join(node.home, "data/cleanup/mended");
   mkdirSync(join(node.folder, "cleanup"));
   const config =
     `[cell]\ncommand = ["sh", "-c", "echo run $CELL_EVENT_ID; test -e ${mended} || exit 3"]\nretries = 1\n`;

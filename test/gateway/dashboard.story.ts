@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, setDefaultTimeout } from "bun:test";
 import { rmSync } from "node:fs";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { type ClusterNode, shareFolder, TestCluster, until } from "../harness/mod.ts";
 import { DESK, PHONE, Tab, testInBrowser } from "./clients/browser.ts";
 import { commitFolder } from "./commit_folder.ts";
 import { TestGateway } from "./test_gateway.ts";
@@ -27,7 +27,7 @@ let gateway: TestGateway;
 beforeAll(async () => {
   cluster = await TestCluster.start({ pi: { region: "home" }, vps: { region: "frankfurt" } });
   vps = cluster.node("vps");
-  await vps.deploy("bank", bank(vps.folder), ["--keep", "1", "--where", "node=vps", "--replace-after", "never"]);
+  await vps.deploy("bank", bank(shareFolder(vps)), ["--keep", "1", "--where", "node=vps", "--replace-after", "never"]);
   const pi = cluster.node("pi");
   await until(async () => (await pi.discover("bank")).length > 0, "bank to be known");
   await pi.deploy("shop", SHOP);
@@ -156,16 +156,16 @@ testInBrowser(
   async () => {
     using tab = await Tab.open(gateway.url, PHONE);
     await tab.shows("h1", /All is well/);
-    vps.write("fails", "");
+    vps.write("shared/fails", "");
     await tab.shows("#troubles .bad", /^failingbank fails \d+(\.\d)?% of its calls on vps charge answers DATA_LOSS$/);
     await tab.shows("#calls .arrow.bad");
     await tab.shows("[data-node=vps] .place.bad", /bank/);
     await tab.shows("head title", /^1 problem/);
     expect(await tab.view.evaluate<number>('document.querySelector("#troubles li").getBoundingClientRect().bottom'))
       .toBeLessThan(PHONE.height);
-    rmSync(`${vps.folder}/fails`);
+    rmSync(`${vps.folder}/shared/fails`);
 
-    vps.write("broken", "");
+    vps.write("shared/broken", "");
     process.kill((await vps.ask<{ pid: number }[]>("instances"))[0]!.pid, "SIGKILL");
     expect(await tab.shows("#troubles .bad", /bank (crashes again and again|is down) on vps.*bold/)).toContain(MARKUP);
     expect(await tab.texts("img")).toEqual([]);

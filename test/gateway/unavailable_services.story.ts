@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
-import { TestCluster, until } from "../harness/mod.ts";
+import { shareFolder, TestCluster, until } from "../harness/mod.ts";
 import { TestGateway } from "./test_gateway.ts";
 
 setDefaultTimeout(180_000);
@@ -15,7 +15,7 @@ let broken: string;
 beforeAll(async () => {
   cluster = await TestCluster.start({ pi: {} });
   const node = cluster.node("pi");
-  broken = `${node.folder}/broken`;
+  broken = `${shareFolder(node)}/broken`;
   node.write("shop.ts", SHOP);
   node.write(
     "pay.ts",

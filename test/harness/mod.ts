@@ -23,5 +23,6 @@ export { HomeStage, type HomeStageOptions, whyNoHomeStage } from "./home_stage.t
 export { whyNoLan, whyNoRouter } from "./network_namespaces.ts";
 export { Running } from "./running_process.ts";
 export { type Finished } from "./run_to_end.ts";
+export { shareFolder } from "./shared_folder.ts";
 export { until, untilAnswered } from "./until.ts";
 export { lacksSsh, SshServer } from "./ssh_server.ts";

@@ -6,7 +6,7 @@ import { Random } from "../../lib/base/sim/mod.ts";
 import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { loggedRuns, tickSource } from "../events/schedule_fixture.ts";
-import { HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { HomeStage, shareFolder, until, whyNoHomeStage } from "../harness/mod.ts";
 import { chooseRound, describeRound, play } from "./storm_moves.ts";
 
 const ROUNDS = soakSize(0, 4);
@@ -15,7 +15,7 @@ async function playStorm(hasStore: boolean): Promise<void> {
   const random = new Random(Number(process.env["CELL_SEED"] ?? 1));
   await using stage = await HomeStage.start({ rttMs: 30 });
   const vps = stage.node("vps");
-  const log = join(vps.folder, "runs");
+  const log = join(shareFolder(vps), "runs");
   await untilNodeSpecsKnown(stage.cluster.nodes);
   if (hasStore) await vps.ok(["deploy", "consensus", "--instances", "3"]);
   await vps.deploy("clock", tickSource("* * * * *", log, "await Bun.sleep(3000);"), ["--keep", "2"]);

@@ -86,9 +86,8 @@ test("a child process is in the stage, and one that does not know it is kept out
 }, 2 * MINUTE);
 
 test.skipIf(lacksTools("python3"))("a generated client follows the stage of its process", async () => {
-  await bob.ok(["generate", "orders", "--output", "orders_client.py", ...STAGE]);
-  const code =
-    `import sys; sys.path.append("${bob.folder}"); import orders_client; print(orders_client.OrdersClient().token())`;
+  await bob.ok(["generate", "orders", "--output", `${bob.home}/data/web--pr-17/orders_client.py`, ...STAGE]);
+  const code = "import orders_client; print(orders_client.OrdersClient().token())";
   expect(await child(true, "python3", "-B", "-c", code)).toBe("trial");
   expect(await child(false, "python3", "-B", "-c", code)).toContain("belongs to the stage pr-17");
 }, 2 * MINUTE);

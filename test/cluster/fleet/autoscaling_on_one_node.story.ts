@@ -1,7 +1,7 @@
 /** Scaling by load on one node. The services report their demand as a custom metric, so that a busy machine does not change it. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { ScalingReport } from "../../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { until } from "../../harness/mod.ts";
@@ -21,7 +21,8 @@ const BACKLOG = 'metric = "backlog"\nmetric_target = 10';
 
 /** Writes a folder with a service and its `[cell.biology]`; returns the arguments that deploy it. */
 function deployment(name: string, biology: string, source = PLAIN): string[] {
-  machine.write(`${name}/cell.toml`, `[cell.biology]\n${biology}\n`);
+  const shared = dirname(machine.write("shared/.keep", ""));
+  machine.write(`${name}/cell.toml`, `[cell.biology]\n${biology}\n[cell.capsid]\nread = ["${shared}"]\n`);
   return ["deploy", machine.write(`${name}/${name}.ts`, source)];
 }
 
@@ -29,7 +30,7 @@ function deployment(name: string, biology: string, source = PLAIN): string[] {
 function queue(name: string, backlog: string): string {
   return `import { readFileSync } from "node:fs";
 export function backlog(): number { return Number(readFileSync(${
-    JSON.stringify(machine.write(`${name}.backlog`, backlog))
+    JSON.stringify(machine.write(`shared/${name}.backlog`, backlog))
   }, "utf8")); }`;
 }
 
@@ -92,7 +93,7 @@ test.concurrent("a scaled service falls asleep by idle_after, and a burst wakes 
 });
 
 test.concurrent("shrinking lets a call finish that outlasts the time for draining", async () => {
-  const gate = join(machine.folder, "long.gate");
+  const gate = join(machine.folder, "shared/long.gate");
   const source = `import { existsSync } from "node:fs";
 export async function hold(): Promise<string> {
   console.log("holding");
@@ -171,7 +172,7 @@ test.concurrent("rules that cannot hold are refused at deploy", async () => {
 });
 
 test("a new agent keeps the instances and the rules, and rm forgets the rules", async () => {
-  machine.write("jobs.backlog", "0");
+  machine.write("shared/jobs.backlog", "0");
   const pids = await machine.pids("jobs");
   const { pid } = await machine.status();
   process.kill(pid, "SIGKILL");

@@ -53,7 +53,8 @@ beforeAll(async () => {
   ann.write("hello.ts", sourceOf(1));
   ann.write("v2.ts", sourceOf(2));
   // No drain may outlast the permit.
-  ann.write("cell.toml", '[cell]\ndrain_timeout = "1h"\n');
+  // A sandbox would hide the other instances, which each one looks for.
+  ann.write("cell.toml", '[cell]\ndrain_timeout = "1h"\n[cell.capsid]\nsandbox = "off"\n');
   ann.write("starts", "");
   startsFile = join(ann.folder, "starts");
   await untilNodeSpecsKnown(cluster.nodes);
