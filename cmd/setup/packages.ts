@@ -1,4 +1,4 @@
-/** The steps that give a new machine a sandbox and container images. Services also run without them. */
+/** The steps that give a new machine a sandbox and container images. Setup goes on if they fail. */
 import { toCellError } from "../../lib/base/mod.ts";
 import { APPARMOR_FILE, appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP } from "../../lib/host/sandbox/mod.ts";
 import { type HostShell, quote } from "./host_shell.ts";

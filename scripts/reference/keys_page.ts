@@ -31,7 +31,7 @@ export const KEY_PAGES: { readonly [path: string]: Page } = {
         "How all callers call this service: [routing.md](../operating/routing.md). A table `[cell.routing.NAME]` " +
         "has the same keys for this service's own calls of NAME, and wins over what NAME says.",
       "cell.capsid":
-        "The [sandbox](../operating/sandbox.md) and its [limits](../operating/resources.md). Even an empty table narrows the sandbox.",
+        "The [sandbox](../operating/sandbox.md) and its [limits](../operating/resources.md). Without this table, a service sees only its own files.",
       "cell.cluster": "How the cluster keeps the service: [kept-services.md](../cluster/kept-services.md).",
       "cell.dependencies.NAME":
         "A [service of the registry](../cluster/registry-install.md#dependencies) that the code " +

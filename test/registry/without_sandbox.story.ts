@@ -18,7 +18,7 @@ os.execve(sys.argv[1], sys.argv[1:], {**os.environ, "PATH": "/nowhere"})
 `;
 
 test.skipIf(process.platform !== "linux" || lacksTools("git", "python3"))(
-  "on a machine without a sandbox, doctor advises bubblewrap, and installed code shows in health and --json",
+  "on a machine without a sandbox, an install and a deploy stop, and code that was installed before shows in health",
   async () => {
     await using server = new GitServer();
     await using author = new ClusterNode("author");
@@ -34,10 +34,14 @@ test.skipIf(process.platform !== "linux" || lacksTools("git", "python3"))(
     await reader.ok(["up"], bare);
     await reader.ok(["registry", "trust", "alice", authority, "--mirror", mirror]);
 
+    const refusal = { exit: 1, stderr: expect.stringMatching(/no working sandbox.*bubblewrap/) };
+    expect(await reader.cell(["registry", "install", "guest"])).toMatchObject(refusal);
+    await reader.ok(["down"]);
+    await reader.ok(["up"]);
+    await reader.ok(["registry", "install", "guest"]);
+    await reader.ok(["down"]);
+    await reader.ok(["up"], bare);
     const told = [expect.stringContaining("without a sandbox")];
-    expect(await reader.json<object>(["registry", "install", "guest", "--json"])).toMatchObject([{
-      sandboxWarnings: told,
-    }]);
     expect(await reader.json<object>(["health", "--json"])).toEqual({
       healthy: true,
       problems: told,
@@ -47,8 +51,12 @@ test.skipIf(process.platform !== "linux" || lacksTools("git", "python3"))(
 
     reader.write("thumbs/node_modules/resizer/index.js", "exports.width = 64;");
     reader.write("thumbs/node_modules/resizer/package.json", '{"name":"resizer"}');
-    reader.write("thumbs/cell.toml", '[cell]\nexternal = ["resizer"]\n[cell.capsid]\n');
+    reader.write("thumbs/cell.toml", '[cell]\nexternal = ["resizer"]\n');
     reader.write("thumbs/index.ts", 'import { width } from "resizer";\nexport const size = (): number => width;');
-    expect((await reader.ok(["deploy", "thumbs"], bare)).stderr).toContain("loaded on trial without a sandbox");
+    for (const options of [[], ["--keep", "1"]]) {
+      expect(await reader.cell(["deploy", "thumbs", ...options], bare)).toMatchObject(refusal);
+    }
+    reader.write("thumbs/cell.toml", '[cell]\nexternal = ["resizer"]\n[cell.capsid]\nsandbox = "off"\n');
+    await reader.ok(["deploy", "thumbs"], bare);
   },
 );
