@@ -4,12 +4,7 @@ import { join } from "node:path";
 import { authorPath, parseHistory, vouchedHostsOf } from "../../lib/registry/core/mod.ts";
 import { testKey } from "../../lib/registry/core/testing/test_author.ts";
 import { type ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.ts";
-import {
-  NEWEST_RELEASE,
-  RELEASED_COMMITS,
-  releasedBinary,
-  whyNoReleasedBinary,
-} from "../release/previous/released_binary.ts";
+import { RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
 import { type Published, writeService } from "./publish_service_fixture.ts";
 
 const HOST = testKey("host").publicKey;
@@ -111,7 +106,7 @@ test.skipIf(whyNoReleasedBinary() !== undefined)("released versions install from
 test.skipIf(whyNoReleasedBinary() !== undefined)("a released agent is refused --lan by name", async () => {
   await using machines = TestCluster.ofHomes({ old: {} });
   const node = machines.node("old");
-  await node.ok(["up"], { command: [await releasedBinary(NEWEST_RELEASE)] });
+  await node.ok(["up"], { command: [await releasedBinary("86dc0e4e")] });
   expect((await node.cell(["deploy", "dht", "--lan"])).stderr).toContain("old runs a cell that is too old for --lan");
 });
 

@@ -48,4 +48,5 @@ export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]
     titles: ["the binary lists every page for users under a topic of its own"],
     reason: "It compares the topics with the release's own pages. Today's binary has all of them, and further ones.",
   }],
+  "42dcd9bb9": [],
 };

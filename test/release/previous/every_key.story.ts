@@ -21,6 +21,7 @@ const RELEASES = [
   ["fdf4ef19", "0.1.0", /^cell\.(?:start_timeout|drain_timeout)$/],
   ["cfcee229", "0.2.0", undefined],
   ["86dc0e4e", "0.3.0", undefined],
+  ["42dcd9bb9", "0.4.0", undefined],
 ] as const;
 
 const ROWS = rowsOf<CellKey>(CELL_KEYS).filter(({ path }) => !COMMAND_KEYS.test(path));

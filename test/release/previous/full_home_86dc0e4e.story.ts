@@ -2,10 +2,8 @@
 import { setDefaultTimeout } from "bun:test";
 import { describeFullHome } from "./full_home.ts";
 import { BUILD_MS_MAX } from "./released_binary.ts";
-import { macroPins, registry } from "./state_checks/mod.ts";
 import { IN_PLACE } from "./upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
-// These two have no running worker to take over. `../newest/full_home.story.ts` checks their files after a stop.
-describeFullHome("86dc0e4e", IN_PLACE, [macroPins, registry]);
+describeFullHome("86dc0e4e", IN_PLACE);

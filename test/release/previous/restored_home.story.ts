@@ -7,4 +7,6 @@ import { FROM_BACKUP } from "./upgrade_methods.ts";
 setDefaultTimeout(BUILD_MS_MAX);
 
 // Pins are in a project's folder, which a restore does not touch.
-for (const commit of ["fdf4ef19", "cfcee229", "86dc0e4e"] as const) describeFullHome(commit, FROM_BACKUP, [macroPins]);
+for (const commit of ["fdf4ef19", "cfcee229", "86dc0e4e", "42dcd9bb9"] as const) {
+  describeFullHome(commit, FROM_BACKUP, [macroPins]);
+}

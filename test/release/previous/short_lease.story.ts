@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { PATIENT_NODE } from "./patient_node.ts";
-import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 import { addItem, deployStock, expectItems, makeOwner } from "./stock_service_fixture.ts";
 import { makeLeader } from "./store_member_controls.ts";
 import { install } from "./upgrade_methods.ts";
@@ -13,10 +13,10 @@ async function stockLease(node: ClusterNode): Promise<{ lease: number; ttl_secs:
   return leases.find(({ keys }) => keys.includes("cell/exactly-one/stock"));
 }
 
-test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
+test.skipIf(process.platform !== "linux" || whyNoReleasedBinary("86dc0e4e") !== undefined)(
   "a short lease fails over with an older voter, and ends when its node goes back to an older agent",
   async () => {
-    const released = await releasedBinary(NEWEST_RELEASE);
+    const released = await releasedBinary("86dc0e4e");
     await using cluster = await TestCluster.start({
       older: { ...PATIENT_NODE, command: [released] },
       ann: PATIENT_NODE,

@@ -14,6 +14,7 @@ const RELEASES = [
   ["0.1.0", "fdf4ef19", "lib/cluster/peer_schema.ts", "lib/fleet/core/fleet_records.ts"],
   ["0.2.0", "cfcee229", "lib/cluster/peer_api/peer_schema.ts", "lib/cluster/fleet/core/record_types.ts"],
   ["0.3.0", "86dc0e4e", "lib/cluster/peer_api/peer_schema.ts", "lib/cluster/fleet/core/record_types.ts"],
+  ["0.4.0", "42dcd9bb9", "lib/cluster/peer_api/peer_schema.ts", "lib/fleet/core/record_types.ts"],
 ] as const;
 
 type Table = Record<string, { readonly since?: string | undefined }>;
