@@ -11,7 +11,7 @@ export function pid(): number { return process.pid; }
 export function die(code: number): void { setTimeout(() => process.exit(code), 1); }
 export function block(ms: number): void { const end = performance.now() + ms; while (performance.now() < end); }
 export function blockUntil(path: string): void { while (!existsSync(path)); }
-export function breed(): number { return Bun.spawn(["sh", "-c", "sleep 1000; true"]).pid; }
+export function breed(): void { Bun.spawn(["sh", "-c", "sleep 1000; true"]); }
 export function environment(): string[] { return Object.keys(process.env).sort(); }
 export async function input(): Promise<string> { return await Bun.stdin.text(); }
 export function folder(): string { return process.cwd(); }
@@ -103,9 +103,18 @@ test("an exit and a signal are told apart, and each is followed by a fresh proce
   expect(third.number).toBe(first!.number);
 });
 
+/** Has a service start a child, and returns the pid that the child has outside of the sandbox. */
+async function breed(service: string): Promise<number> {
+  const before = processesOf(machine.home);
+  await machine.ok(["call", service, "breed"]);
+  const isChild = (pid: number): boolean =>
+    !before.includes(pid) && Bun.spawnSync(["ps", "-o", "args=", "-p", `${pid}`]).stdout.includes("sleep 1000");
+  return await until(() => processesOf(machine.home).find(isChild), "the child");
+}
+
 test("a worker that hangs is killed with its children and replaced", async () => {
   const [hung] = await machine.instances("fragile");
-  const child = await machine.call<number>("fragile", "breed");
+  const child = await breed("fragile");
   expect(isAlive(child)).toBe(true);
   process.kill(hung!.pid!, "SIGSTOP");
   const next = await replaced("fragile", hung!.pid);
@@ -119,7 +128,7 @@ test("the children of a worker die with it, however it ends", async () => {
   await machine.deploy("parent", FRAGILE);
   for (const end of ["killed", "exits", "restarted", "scaled"]) {
     const [worker] = await machine.untilUp("parent", 1);
-    const child = await machine.call<number>("parent", "breed");
+    const child = await breed("parent");
     if (end === "killed") process.kill(worker!.pid!, "SIGKILL");
     if (end === "exits") await machine.ok(["call", "parent", "die", "0"]);
     if (end === "restarted") await machine.ok(["restart", "parent"]);

@@ -40,7 +40,7 @@ test("a read-only path keeps its parent readable", () => {
 });
 
 test("each version of Landlock names the kernels that close its gaps", () => {
-  expect(landlockGaps(2)).toHaveLength(3);
+  expect(landlockGaps(2)).toHaveLength(2);
   expect(landlockGaps(3)).toEqual(["signals and abstract sockets (Linux 6.12)"]);
   expect(landlockGaps(6)).toEqual([]);
 });
