@@ -14,7 +14,7 @@ import { remoteSession } from "../remote/current_session.ts";
 import { addReleaseOptions, assertKeepable, type DeployFlags } from "./deploy_options.ts";
 import { deploySource } from "./deploy_source.ts";
 
-const APP_OPTIONS = ["prune", "breaking", "force", "yes", "observe", "leave-data", "dry-run", "json"];
+const APP_OPTIONS = ["prune", "breaking", "force", "yes", "pull", "observe", "leave-data", "dry-run", "json"];
 const APP_ADVICE = "Write settings into a service's cell.toml, or deploy its folder alone";
 const PLACEMENT_OPTIONS = ["instances", "min", "max", "idle", "on", "keep", "spread", "where", "replace-after"];
 

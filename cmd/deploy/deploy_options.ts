@@ -27,6 +27,7 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command, 
     .option("--parallel", "keep the old species running beside the new one")
     .option("--force", forceHelp)
     .option("--yes", "do not ask before it opens or discards something")
+    .option("--pull", "take the newest image of a tag, also for a service with volumes")
     .option("--observe <duration>", "compare both releases for this long before the old one stops", parseObserve)
     .option(
       "--canary <share>",

@@ -25,7 +25,7 @@ const QUERIES: readonly AgentMethod[] = [
   "publicPorts", "retryPort", "secretsLostWith", "retainedSecrets", "look", "visitSite",
   "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
   "packageFilePages",
-  "packageImports",
+  "packageImports", "packageImages",
   "waitingApp", "tryBackup", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
 ];
 

@@ -165,7 +165,9 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
     async () => {
       machine.write(
         "plain/cell.toml",
-        `[cell]\ncommand = ["busybox", "httpd", "-f", "-p", "8099", "-h", "${at("web")}"]`,
+        `[cell]\ncommand = ["busybox", "httpd", "-f", "-p", "8099", "-h", "${at("web")}"]\n[cell.capsid]\nread = ["${
+          at("web")
+        }"]`,
       );
       await ok("deploy", at("plain"));
       await ok("deploy", source("closed", '[cell.http]\n[cell.capsid]\nnetwork = "cluster"'));

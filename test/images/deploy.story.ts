@@ -91,11 +91,20 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") |
       expect(seen).not.toContain("sesame");
     });
 
-    test("a deploy follows the tag, also if only another node can read the login, and names a dropped volume", async () => {
+    test("a service with volumes keeps its image, without the registry and whichever node is asked", async () => {
+      writeImage(published, "moved", { Volumes: { "/data": {} } });
+      const requests = registry.requests.length;
+      await fromLaptop("deploy web --env A=1 --observe 0s");
+      await ann.ok(["deploy", join(laptop.folder, "web"), "--env", "A=2", "--observe", "0s"]);
+      expect(await inside("web", "cat /version; printf $A")).toBe("one2");
+      expect(registry.requests).toHaveLength(requests);
+    });
+
+    test("--pull follows the tag, also if only another node can read the login, and names a dropped volume", async () => {
       await vps.ok(["secret", "rm", "web", "CELL_REGISTRY_LOGIN"]);
       await setLogin(LOGIN);
       writeImage(published, "two");
-      const said = await fromLaptop("deploy web --observe 0s");
+      const said = await fromLaptop("deploy web --pull --observe 0s");
       expect(said).toMatch(/image: .* \(sha256:\w+\) -> /);
       expect(said).toContain("web drops the volume /data");
       expect(await inside("web", "cat /version")).toBe("two");

@@ -34,10 +34,10 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
   const stored = (kind: "blobs" | "roots"): string[] =>
     readdirSync(join(node.home, "images/v1", kind)).map((name) => join(node.home, "images/v1", kind, name));
 
-  function deploy(service: string, sidecar: string, program = PROGRAM): Promise<Finished> {
+  function deploy(service: string, sidecar: string, program = PROGRAM, ...args: string[]): Promise<Finished> {
     node.write(`${service}/robots.txt`, "none");
     node.write(`${service}/cell.toml`, `[cell]\n${program}\nsidecars.front = { ${sidecar} }\n[cell.http]\nport = 80`);
-    return node.cell(["deploy", `./${service}`, "--observe", "0s"], { cwd: node.folder });
+    return node.cell(["deploy", `./${service}`, "--observe", "0s", ...args], { cwd: node.folder });
   }
 
   async function deployed(...args: Parameters<typeof deploy>): Promise<string> {
@@ -74,9 +74,11 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     expect(await inside("web", "cat /site/index.html /both/owner")).toBe("from the frontprogram");
   });
 
-  test("follows its tag at a deploy, which shows the new digest", async () => {
+  test("is kept beside volumes until --pull, which shows the new digest", async () => {
     writeFront(at("published"), "two");
-    const said = await deployed("web", `image = "${registry.reference}"`);
+    await deployed("web", `image = "${registry.reference}"`, `${PROGRAM}\nworkdir = "/tmp"`);
+    expect(await inside("web", "cat /site/version")).toBe("one");
+    const said = await deployed("web", `image = "${registry.reference}"`, PROGRAM, "--pull");
     expect(said).toMatch(/sidecars: .*\(sha256:\w+\).* -> .*\(sha256:\w+\)/);
     expect(await inside("web", "cat /site/version")).toBe("two");
   });

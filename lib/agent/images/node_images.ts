@@ -61,7 +61,8 @@ export class NodeImages {
       throw new CellError("INVALID_ARGUMENT", `resolving ${reference}: an agent reads no local image for a caller`);
     }
     const { resolveImage } = await import("../../image/pull/mod.ts");
-    const options = { folder: home(), credentials: await this.#credentialsOf(request), signal: this.#closed.signal };
+    const credentials = await this.#credentialsOf(request);
+    const options = { folder: home(), credentials, peers: this.options.peers(), signal: this.#closed.signal };
     try {
       return summaryOf(await this.#withRoom(() => resolveImage(reference, options)));
     } catch (error) {

@@ -4,7 +4,7 @@ import { orElse, parseBoolean } from "../../base/mod.ts";
 import {
   dataSettings,
   packageManifest,
-  type PinnedImage,
+  pinnedText,
   programSettings,
   releaseSettings,
   roleOf,
@@ -16,7 +16,6 @@ import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 
 /** The placeholder that is shown instead of a variable's value. */
 const HIDDEN = "(hidden)";
-const SHORT_DIGEST_LENGTH = "sha256:".length + 12;
 
 /** The part of a package's manifest that a preview compares. */
 export type ComparedManifest =
@@ -155,11 +154,6 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     ...data === undefined ? [] : [["data", "copied"] as const],
     ...texts,
   ]);
-}
-
-/** A reference with the start of its digest, so that a tag that has moved shows as a change. */
-function pinnedText(reference: string, pinned: PinnedImage | undefined): string {
-  return `${reference} (${pinned?.digest.slice(0, SHORT_DIGEST_LENGTH)})`;
 }
 
 /**

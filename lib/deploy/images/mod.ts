@@ -2,7 +2,8 @@
  * A deploy's work for a container image.
  *
  * **The plan pins it** (`find_image.ts`). An agent asks the registry, because only agents can read the login, and
- * because the laptop need not reach the registry. The command itself reads a local image.
+ * because the laptop need not reach the registry. The command itself reads a local image. A service with
+ * volumes asks for the digest that it has (`packages/kept_image.ts`).
  *
  * **The first step ships it** (`ship_image.ts`). One node gets the layers for all needed platforms, and the others fetch
  * them there. So a registry counts one pull for the whole cluster, and no service has changed if an image is bad.

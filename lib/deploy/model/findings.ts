@@ -13,6 +13,7 @@ export const FINDING_LEVELS = {
   "config-ignored": "warning",
   "env-file-unread": "warning",
   "guards-kept": "note",
+  "image-kept": "detail",
   "import-stale": "warning",
   "macro-expansion": "warning",
   "processes-ignored": "warning",

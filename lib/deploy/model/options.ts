@@ -5,6 +5,8 @@ export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "max
   instances?: number;
   parallel?: true;
   force?: true;
+  /** Takes the image that a tag names now, also for a service with volumes. */
+  pull?: true;
   observe?: number;
   canary?: number;
   dryRun?: true;

@@ -32,6 +32,7 @@ import { carriesOver } from "./carry_over.ts";
 import { deployedImports, deployedPackage } from "./deployed_package.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
+import { chooseImage } from "./kept_image.ts";
 import { assertInterpreters, buildForPlatforms, type PlatformBuild } from "./platform_builds.ts";
 import { sizeOf } from "./request.ts";
 import { buildKey, withSharedVariables } from "./shared_builds.ts";
@@ -99,7 +100,7 @@ export async function buildReleases(
   builds: readonly (Build | undefined)[],
   packing: Packing,
 ): Promise<BuiltPackage[]> {
-  const { options, guards } = packing;
+  const { options } = packing;
   assertNoLogin(options.variables);
   if (context.remote === undefined && isShortOfRoom()) await makeRoom();
   const planned = releases.map((release, index) => platformBuildOf(context, release, builds[index], builds, packing));
@@ -108,7 +109,7 @@ export async function buildReleases(
   return await mapConcurrent([...releases.entries()], PACKS_AT_ONCE, async ([index, release]) => {
     const { source, name } = release;
     const built = joined[wanted.findIndex((one) => one === planned[index])] ??
-      (typeof source === "string" ? await pack(context, source, release, guards) : await rolePackage(source, name));
+      (typeof source === "string" ? await pack(context, source, release, packing) : await rolePackage(source, name));
     reportWarnings(context, release, built, options);
     const build = builds[index];
     if (build !== undefined) {
@@ -124,8 +125,9 @@ function platformBuildOf(
   release: Release,
   own: Build | undefined,
   all: readonly (Build | undefined)[],
-  { options, target, guards }: Packing,
+  packing: Packing,
 ): PlatformBuild | undefined {
+  const { options, target } = packing;
   const { source, name, stage, isInApp } = release;
   if (typeof source !== "string" || !all.some((one) => one?.perTarget.length)) return undefined;
   const identity = serviceIdentity(source, name, stage);
@@ -138,7 +140,8 @@ function platformBuildOf(
   return {
     build,
     choice: { service: identity.name, target, where: sizeOf(options, identity.config.cluster, isInApp).where },
-    pack: (platform, found) => pack(context, source, release, guards, platform, found),
+    findImage: (reference) => chooseImage(context, { service: identity.name, reference }, build.folder, options),
+    pack: (platform, found) => pack(context, source, release, packing, platform, found),
   };
 }
 
@@ -180,7 +183,7 @@ async function pack(
   context: DeployContext,
   path: string,
   { name, stage, app, isInApp }: Release,
-  guards: InheritedGuards,
+  { options, guards }: Packing,
   platform: string = ownPlatform(),
   image?: FoundImage,
 ): Promise<BuiltPackage> {
@@ -203,7 +206,7 @@ async function pack(
     deployedImportsOf: (service) => deployedImports(context.agent, service),
     findImage: async (reference, { name: service }) =>
       (reference === programSettings(source.config).image?.reference ? image : undefined) ??
-        (await import("../images/mod.ts")).findImage(context.agent, { service, reference }, sourceFolder(source)),
+        await chooseImage(context, { service, reference }, sourceFolder(source), options),
     stage,
     app,
   });

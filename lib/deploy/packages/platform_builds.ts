@@ -21,6 +21,8 @@ import { type NodeChoice, nodeMachines } from "./node_machines.ts";
 export interface PlatformBuild {
   readonly build: Build;
   readonly choice: NodeChoice;
+  /** Finds the image that the service gets for a reference. */
+  findImage(reference: string): Promise<FoundImage>;
   /** Packs the service's folder as it is now. */
   pack(platform: string, image: FoundImage | undefined): Promise<BuiltPackage>;
 }
@@ -34,7 +36,7 @@ export async function buildForPlatforms(context: Context, services: readonly Pla
   const own = machineTarget("this machine", await ownMachine(Object.values(programs)), programs);
   const jobs = (await Array.fromAsync(services, async (service) => {
     const { perTarget, interpreters } = service.build;
-    const image = await givenImageOf(context, service);
+    const image = await givenImageOf(service);
     const nodes = await targetsOf(context, service, image);
     return joinTargets(nodes, interpreters.python !== undefined).map((target) => (
       { service, image, nodes, target, run: targetCommands(perTarget, target, own) }
@@ -87,10 +89,10 @@ function preferringPython(targets: BuildTarget[]): BuildTarget[] {
   return withPython.length > 0 ? withPython : targets;
 }
 
-async function givenImageOf({ agent }: Context, { build, choice }: PlatformBuild): Promise<FoundImage | undefined> {
-  const { image: reference, makesImage, folder } = build;
-  if (reference === undefined || makesImage) return undefined;
-  return await (await import("../images/mod.ts")).findImage(agent, { service: choice.service, reference }, folder);
+async function givenImageOf(
+  { build: { image, makesImage }, findImage }: PlatformBuild,
+): Promise<FoundImage | undefined> {
+  return image === undefined || makesImage ? undefined : await findImage(image);
 }
 
 /** Returns a target for each node that can run the service. Throws FAILED_PRECONDITION if there is none. */

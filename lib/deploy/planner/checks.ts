@@ -4,7 +4,7 @@ import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.
 import { assertOwn, membersOf } from "../app/mod.ts";
 import { changesPackage, discardedFiles, lookedOf } from "../look/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { checkNativeCode, sizeOf } from "../packages/mod.ts";
+import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
 import { checkDeployOrder } from "./deploy_order.ts";
@@ -75,6 +75,7 @@ const CHECKS: readonly Check[] = [
   { run: checkGuardChanges, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkData, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkStopped, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkKeptImages, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkUnsavedData, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkUnappliedFiles, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkAppName, alone: [], inApp: ["previewed"] },
@@ -111,6 +112,12 @@ async function checkStopped(context: Context, { services, options }: Draft): Pro
     const isStopped = (kept ?? await findKept(agent, service))?.isStopped ??
       (await agent.status()).services.some(({ name, state }) => name === service && state === "stopped");
     if (isStopped) report(context, "starts-stopped", service, `${service} is stopped, and this deploy starts it`);
+  }
+}
+
+async function checkKeptImages({ agent }: Context, { services, options }: Draft): Promise<void> {
+  for (const service of options.pull ? [] : services) {
+    if (programSettings(service.built.config).image) await assertImagesKept(agent, service);
   }
 }
 

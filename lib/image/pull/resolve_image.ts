@@ -12,6 +12,8 @@ export interface ResolveOptions {
   readonly folder: string;
   /** The login for the registry: "user:password". */
   readonly credentials?: string | undefined;
+  /** The other nodes, which are asked first for the documents of an image that is named by its digest. @default [] */
+  readonly peers?: readonly BlobSource[];
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -19,14 +21,17 @@ export interface ResolveOptions {
  * Asks which image a reference names now, and stores its documents. Of a local image it stores the layers too, as no node
  * could get them later. Throws UNAUTHENTICATED if the registry wants a login or another one.
  */
-export async function resolveImage(text: string, { folder, credentials, signal }: ResolveOptions): Promise<Image> {
+export async function resolveImage(text: string, options: ResolveOptions): Promise<Image> {
+  const { folder, credentials, peers = [], signal } = options;
   const reference = parseImageReference(text);
   try {
     using _store = await holdStore(signal);
     const origin = reference.kind === "registry"
       ? openRegistry(reference, credentials)
       : await openLocalImage(reference, folder);
-    const image = await fetchDocuments(await origin.resolve(signal), PLATFORMS, { origin }, signal);
+    // A registry may have deleted an image since its tag has moved.
+    const sources = { origin, ...reference.kind === "registry" && reference.digest !== undefined && { peers } };
+    const image = await fetchDocuments(await origin.resolve(signal), PLATFORMS, sources, signal);
     return reference.kind === "registry"
       ? image
       : { ...image, platforms: await importLayers(image, origin.blobs, signal) };

@@ -345,7 +345,7 @@ test("jobs of other images come first, and one that only changes owners is left 
   });
   expect(tables).toMatchObject({ web: { after: ["migrate"] }, db: { after: ["prepare"] }, migrate: { uses: ["db"] } });
   expect(tables["prepare"]).toEqual({
-    image: "postgres",
+    image: "postgres:18",
     before_release: ["{entrypoint}", "--version"],
     entrypoint: ["sleep", "3650d"],
     port_variables: false,

@@ -28,7 +28,7 @@ const MEANINGS: readonly [keys: RegExp, meaning: string, isEssential?: true][] =
   [/^logging$/, "Cell keeps and rotates the output. See cell logs"],
   [/^(?:tty|stdin_open)$/, "the program has no terminal and no input. cell exec has both"],
   [/^init$/, "Cell always starts an init process"],
-  [/^pull_policy$/, "each deploy asks the registry for the tag"],
+  [/^pull_policy$/, "each deploy asks the registry for the tag, with volumes only if it has --pull"],
   [/^develop$/, "use cell dev"],
   [/^domainname$/, "the host name is the service's name"],
   [/^(?:ipv[46]_address|ipam)$/, "a service has no fixed address. Call it by its name"],

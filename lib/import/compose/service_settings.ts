@@ -13,6 +13,7 @@ import { healthSettings, startMinutes } from "./health_check.ts";
 import { networkSettings } from "./host_names.ts";
 import type { Listener } from "./listeners.ts";
 import { demandMachinePaths } from "./machine_paths.ts";
+import { withMajorVersion } from "./major_versions.ts";
 import { hasMark } from "./passwords.ts";
 import { chooseUser } from "./root_user.ts";
 import type { Secrets } from "./secrets.ts";
@@ -76,7 +77,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
       value ? checked({ ...row, path: row.path.replace("cell", table) }, `${key} of ${guest.name}`, value) : [];
     noteOtherKeys(context, guest, HANDLED_KEYS.filter((key) => !PROGRAM_KEYS.includes(key)));
     return [
-      ...imageSettings(context, guest, undefined).map((one) => ({ ...one, table })),
+      ...imageSettings(context, guest, undefined, volumes).map((one) => ({ ...one, table })),
       ...given(image.user, "user", chooseUser(context, guest, translated)),
       ...given(image.workdir, "working_dir", guest.entry.get("working_dir").text()),
     ];
@@ -97,7 +98,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
   else if (service.server?.openFiles !== undefined) {
     notes.mention(
       entry.at,
-      `${name} names no volume, so no other node has a copy of its data, and a restart keeps only the image's own volumes. If its node is lost, the application waits for that node. To avoid both, add`,
+      `${name} names no volume, so no other node has a copy of its data, and a release keeps only the image's own volumes. If its node is lost, the application waits for that node. To avoid both, add`,
       "[cell.data]",
       "open_files = true",
       STAY_UP_LINE,
@@ -110,7 +111,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
       builder || mounts.size > 0 ? "../.." : undefined,
       "Paths start in the project's folder.",
     ),
-    ...imageSettings(context, service, builder),
+    ...imageSettings(context, service, builder, volumes),
     ...service.guests.flatMap(ofGuest),
     ...[...commands].filter(([key, words]) => words.length > 0 || isEntrypoint(key)).flatMap(([key, words]) =>
       checked(rowOf(key), key, commandWithSecrets(context, service, key, words, names))
@@ -149,13 +150,18 @@ function imageSettings(
   { project, notes }: Context,
   { name, image = "", entry }: Service,
   builder: Service | undefined,
+  volumes: Storage["volumes"],
 ): Setting[] {
   if (builder) {
     return buildSettings(`${project.name}-${builder.name}`, `${folderOf(builder)}/image.tar`, builder.build!.options);
   }
   const problem = imageProblem(image);
   if (problem !== undefined) notes.demand(entry.get("image").at, `${name}: write its image into cell.toml: ${problem}`);
-  return setting("cell", "image", problem === undefined ? image : "IMAGE");
+  if (problem !== undefined) return setting("cell", "image", "IMAGE");
+  const pinned = withMajorVersion(image, [...volumes.keys()]);
+  if (pinned === undefined) return setting("cell", "image", image);
+  notes.choices.push(`${name}: ${pinned} instead of ${image}. Data that you bring along may need another version`);
+  return setting("cell", "image", pinned, "Another major version may convert the files for good.");
 }
 
 function imageProblem(image: string): string | undefined {

@@ -32,10 +32,19 @@ export interface ImageNode {
   isChosen: boolean;
 }
 
+/** The images that a release has pinned. */
+export interface PackageImages {
+  images: { reference: string; digest: string; platforms: string[] }[];
+  /** Whether the release has volumes, or writes into a folder of the machine. */
+  keepsData: boolean;
+}
+
 /** The agent's methods for images. A slow result comes as a stream, which has no deadline. */
 export interface ImagesApi {
   /** Asks the registry which image a reference names now. Yields one item. Throws INVALID_ARGUMENT for a local image. */
   resolveImage(request: ImageRequest): AsyncGenerator<ImageSummary, void, void>; // @remote
+  /** Returns the images of a service's package. Throws NOT_FOUND if this node neither has it nor can fetch it. */
+  packageImages(service: string, sha256: string): Promise<PackageImages>; // @remote @idempotent
   /** Stores the layers for these platforms, so that other nodes can fetch them here. */
   downloadImage(request: ImageRequest, digest: string, platforms: string[]): AsyncGenerator<ImageProgress, void, void>; // @remote
   /** Makes an image ready to run on this node. Its layers come from other nodes, or else from the registry. */

@@ -2,6 +2,7 @@ import { answerWithin, CellError, isMachineTerm, MS } from "../../../base/mod.ts
 import type { Fleet } from "../../../fleet/mod.ts";
 import { platformOf } from "../../../image/format/mod.ts";
 import { hasBlob, receivedBytes, renewBlob } from "../../../image/store/mod.ts";
+import { imagesOfPackage, keepsData, packageManifest } from "../../../package/mod.ts";
 import type {
   ImageBlob,
   ImageNode,
@@ -9,6 +10,7 @@ import type {
   ImageRequest,
   ImagesApi,
   ImageSummary,
+  PackageImages,
 } from "../../../service/agent_api/mod.ts";
 import type { NodeImages } from "../../images/mod.ts";
 import type { KeptImages } from "./kept_images.ts";
@@ -24,6 +26,15 @@ export class ImagesService implements ImagesApi {
 
   async *resolveImage(request: ImageRequest): Stream<ImageSummary> {
     yield await this.images.resolve(request);
+  }
+
+  async packageImages(service: string, sha256: string): Promise<PackageImages> {
+    await this.kept.holdPackage(service, sha256);
+    const manifest = packageManifest(sha256);
+    const images = imagesOfPackage(manifest).map(({ reference, digest, platforms }) => (
+      { reference, digest, platforms: [...platforms] }
+    ));
+    return { images, keepsData: keepsData(manifest) };
   }
 
   async *downloadImage(request: ImageRequest, digest: string, names: string[]): Stream<ImageProgress> {

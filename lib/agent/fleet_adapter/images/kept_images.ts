@@ -1,4 +1,4 @@
-import { IMAGES_CONDITION, SECOND, toCellError } from "../../../base/mod.ts";
+import { CellError, IMAGES_CONDITION, SECOND, toCellError } from "../../../base/mod.ts";
 import { type Fleet, type ReleaseArtifacts, unfitness } from "../../../fleet/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
@@ -80,6 +80,14 @@ export class KeptImages {
     return this.fleet.nodes().some(({ id, isLive }) =>
       isLive && this.fleet.view?.statusOf(service, id)?.copy?.state === "owner"
     );
+  }
+
+  /** Fetches the package of a kept service's release, if this node lacks it. Throws NOT_FOUND if no node sends it. */
+  async holdPackage(service: string, sha256: string): Promise<void> {
+    if (imagesOf(sha256) !== undefined || this.fleet.current(service)?.package !== sha256) return;
+    await this.artifacts.manager.hold({ service, package: sha256 }).catch((cause: unknown) => {
+      throw new CellError("NOT_FOUND", `fetching the package of ${service}: ${toCellError(cause).message}`, { cause });
+    });
   }
 
   findings(): KnownFinding[] {
