@@ -10,6 +10,8 @@ export const REASON_KINDS = [
   "no-store",
   /** The call's time ran out at an instance, or would have. */
   "late",
+  /** A method has returned a value that its type does not allow. */
+  "wrong-result",
   /** An instance failed because of its machine, so the same release may run on another node. */
   "machine",
   /** The `cell` of another machine lacks the command that serves `--remote`. */

@@ -1,4 +1,4 @@
-import { ANYONE, CellError, certainlyNotStarted, DRAIN_GRACE_MS, MIB, toCellError } from "../../base/mod.ts";
+import { ANYONE, CellError, certainlyNotStarted, DRAIN_GRACE_MS, MIB, outageOf, toCellError } from "../../base/mod.ts";
 import { createServer, type Handler, ownRefusal, type RpcServer } from "../../rpc/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Method, Schema } from "../../schema/mod.ts";
@@ -53,6 +53,10 @@ function forwarder(client: RemoteService, name: string, { resultStream, timeoutM
  */
 function passOn(thrown: unknown): never {
   const error = toCellError(thrown);
+  // The worker has removed the details from its own errors. This one is about the connection to the worker.
+  if (outageOf(error)?.service !== undefined && !certainlyNotStarted(error)) {
+    throw new CellError(error.code, "the service was lost during the call", { retryable: error.retryable });
+  }
   if (!certainlyNotStarted(error)) throw error;
   if (error.code === "RESOURCE_EXHAUSTED" || error.code === "DEADLINE_EXCEEDED") throw ownRefusal(error);
   const message = `the service cannot take calls on this host now (${error.code})`;

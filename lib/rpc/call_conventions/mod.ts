@@ -19,3 +19,4 @@ export * from "./reflection_messages.ts";
 export * from "./trace_context.ts";
 export * from "./proxy_calls.ts";
 export { isTransient, markTransient, markUnserved } from "./transient_error.ts";
+export { generalError, isUnplanned } from "./general_error.ts";

@@ -1,4 +1,4 @@
-import { CellError, type Code, notStartedError, orElse, pathTimeoutMs, unserved } from "../../base/mod.ts";
+import { ANYONE, CellError, type Code, notStartedError, orElse, pathTimeoutMs, unserved } from "../../base/mod.ts";
 import { countStreamGarbage, describePeer, type Link, type LinkReceiver, type Peer } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
@@ -47,7 +47,8 @@ import {
   UNAUTHENTICATED_REQUESTS_MAX,
 } from "./unauthenticated_peer.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import { notForStrangers, type StrangerTicket } from "./stranger_quota.ts";
+import { isForOwnerOnly, newRequestId, outsiderError } from "./outsider_error.ts";
+import { notForStrangers, notPublic, type StrangerTicket } from "./stranger_quota.ts";
 
 /** After a goaway, a client without calls closes by itself; one that does not is closed after this. */
 const GOAWAY_LINGER_MS = 250;
@@ -143,6 +144,11 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
   /** Whether the client was sent a goaway. It may still be reading its last answers. */
   get isLeaving(): boolean {
     return this.goawaySent;
+  }
+
+  private get isOfOtherCluster(): boolean {
+    const { peer } = this.link;
+    return peer.kind === "instance" && peer.clusterKey !== undefined;
   }
 
   /** Returns the client's identity, given the service name that it claims, if any. */
@@ -325,7 +331,10 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     const { name, role } = this.server.schema;
     // A part of Cell has no errors of an application, so its UNAVAILABLE is an outage.
     if (error.code === "UNAVAILABLE" && (role !== undefined || name === NUCLEUS)) unserved(error, name);
-    const isBug = error.code === "UNKNOWN" || error.code === "INTERNAL" || error.code === "DATA_LOSS";
+    const isOutsider = this.isOfOtherCluster || call.namedCaller === ANYONE;
+    if (isOutsider) call.receivedRequestId = call.requestId ?? newRequestId();
+    const isBug = error.code === "UNKNOWN" || error.code === "INTERNAL" || error.code === "DATA_LOSS" ||
+      (isOutsider && isForOwnerOnly(error));
     // The log takes the request's id from the current call.
     runAs(call, () =>
       this.server.log({
@@ -334,7 +343,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
         method: call.method,
         error: thrown instanceof Error ? thrown : error,
       }));
-    this.frames.failure(call, error);
+    this.frames.failure(call, isOutsider ? outsiderError(error, call.requestId!) : error);
     this.finish(call, error.code);
   }
 
@@ -424,6 +433,8 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     const served = server.methodAt(frame.method);
     const refusal = server.restrict?.(this.link.peer, served.name, metadata.service);
     if (refusal !== undefined) throw refusal;
+    // A gateway's schema may be that of an earlier release, in which the method was no handler yet.
+    if (served.isHandler && (metadata.http !== undefined || this.isOfOtherCluster)) throw notPublic(served.name);
     const { gene } = served;
     if (frame.low !== gene.low || frame.high !== gene.high) this.checkNegotiated(frame, served);
     served.admit();

@@ -1,4 +1,4 @@
-import { CellError, type GrowableBuffer } from "../../base/mod.ts";
+import { CellError, type GrowableBuffer, withReason } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import {
   beginFrame,
@@ -146,5 +146,5 @@ export class ServerFrames {
 function mismatch(thrown: unknown): CellError {
   if (thrown instanceof CellError && thrown.code !== "INVALID_ARGUMENT") return thrown;
   const message = thrown instanceof Error ? thrown.message : String(thrown);
-  return new CellError("INTERNAL", message, { cause: thrown });
+  return withReason(new CellError("INTERNAL", message, { cause: thrown }), { kind: "wrong-result" });
 }

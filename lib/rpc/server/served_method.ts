@@ -105,7 +105,12 @@ export class ServedMethod {
 
   /** False for HTTP, TCP, event handlers and schedules. */
   get isForStrangers(): boolean {
-    return this.proxyKind === undefined && this.handler.options?.keyOf === undefined;
+    return this.proxyKind === undefined && !this.isHandler;
+  }
+
+  /** Whether the method handles an event, or runs on a schedule. */
+  get isHandler(): boolean {
+    return this.handler.options?.keyOf !== undefined;
   }
 
   /** The method's codec, compiled on first use. */

@@ -51,6 +51,11 @@ export function notForStrangers(what: string): CellError {
   return notStartedError("PERMISSION_DENIED", `calling ${what}: "*@*" admits callers to the typed methods only`);
 }
 
+/** The error for a visitor or another cluster that calls the handler of an event, or a scheduled method. */
+export function notPublic(method: string): CellError {
+  return notStartedError("PERMISSION_DENIED", `calling ${method}: handlers of events and schedules are not public`);
+}
+
 function exhausted(network: string, limit: string): CellError {
   const message = `the address ${network} has reached its quota of ${limit}. Try again later`;
   return notStartedError("RESOURCE_EXHAUSTED", message, { retryable: true, data: { limit: "address" } });
