@@ -8,7 +8,7 @@ import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { type Address, sayAddressStatus } from "./address_status.ts";
-import { openNameWarnings } from "./open_names.ts";
+import { sayPrivateNames } from "./private_names.ts";
 
 /**
  * The maximum wait for the other nodes to learn which service serves a host name. That usually takes a second or two.
@@ -55,7 +55,7 @@ export async function sayPublicAddresses(
     if (address !== undefined) addresses.push(address);
   }
   if (!isDetached) await sayAddressStatus(agent, nodes.first.agent, sites[0]!, addresses);
-  warn(openNameWarnings(sites, nodes.nodes.map(({ status }) => status.node)));
+  sayPrivateNames(sites);
   return true;
 }
 
@@ -71,7 +71,7 @@ export async function sayPublicPorts(agent: AgentClient, isHere: boolean): Promi
       `${status.node} is public at ports ${httpPort} and ${httpsPort}. cell domains shows its hosts and certificates`,
     );
   }
-  warn(openNameWarnings(await askForAdvice("the sites", unlessTooOld(agent.sites())) ?? [], [status.node]));
+  sayPrivateNames(await askForAdvice("the sites", unlessTooOld(agent.sites())) ?? []);
   if (isHere && acmeCa !== null && !existsSync(acmeCa)) {
     warn([`orders will fail: acme_ca names ${acmeCa}, which does not exist`]);
   }

@@ -1,6 +1,7 @@
-import { LineQuota, MIB, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { isPrivateAddress, LineQuota, MIB, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { AccessLogs } from "../../host/logs/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
+import { isPrivateName } from "../../service/http_settings/mod.ts";
 import { isDeployVisit, type RequestHead } from "../../service/proxy_protocol/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { type RequestTarget, requestTarget, type SiteServing } from "../http/mod.ts";
@@ -135,9 +136,13 @@ export class PublicRequests {
     return await this.#handler.answerPublic(request, server, visit.match.site, target, head);
   }
 
-  /** Whether `allow_from` keeps the visitor out. Such a visitor gets the same answer as for an unknown host. */
-  #isOutsider({ match, head }: Visit): boolean {
-    return match?.site !== undefined && !this.serving.proxy.admits(match.site, head);
+  /**
+   * Whether `allow_from` keeps the visitor out, or else a name such as `nas.local`, which anybody on the internet can
+   * send as Host. Such a visitor gets the same answer as for an unknown host.
+   */
+  #isOutsider({ match, head, authority }: Visit): boolean {
+    if (match?.site?.visitors !== undefined) return !this.serving.proxy.admits(match.site, head);
+    return match !== undefined && isPrivateName(hostName(authority)) && !isPrivateAddress(head.address);
   }
 
   #published(authority: string, { path }: RequestTarget): SiteMatch | undefined {

@@ -11,3 +11,4 @@ export { AddressRanges } from "./address_ranges.ts";
 export { settingsForGateways } from "./for_gateways.ts";
 export { HTTP_KEYS, type HttpSettings, httpSettings } from "./http_keys.ts";
 export { INNER_PATH, parseHosts, SECRET_NAME } from "./value_types.ts";
+export { isPrivateName } from "./private_name.ts";

@@ -85,15 +85,21 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("more addresses of 
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  test("a local name is open at a public node, and the deploy says so", async () => {
+  test("a local name is closed to the internet, and the deploy says so", async () => {
     await until(
       async () => !(await board.cell(["domains"])).stderr.includes("No public"),
       "the news of the public node",
     );
-    expect((await deploy("")).stderr).toMatch(
-      /anybody who reaches the public gateway on vps .*wiki.internal.*allow_from/,
-    );
+    expect((await deploy("")).stderr).toMatch(/Only private addresses reach .*wiki.internal.*allow_from/);
     await untilStatus(200, OUTSIDER);
+    const statusFrom = async (address: string, host: string): Promise<number> =>
+      statusIn(await send(PROXY, [...requestFor("/", host), `X-Forwarded-For: ${address}`]));
+    expect(await statusFrom("192.168.1.7", HOST)).toBe(200);
+    for (const host of [HOST, `www.${HOST}`, "WIKI.internal.:80"]) {
+      expect(await statusFrom("203.0.113.7", host)).toBe(404);
+    }
+    await deploy('allow_from = ["0.0.0.0/0"]');
+    await until(async () => await statusFrom("203.0.113.7", HOST) === 200, "allow_from to open the name");
   });
 
   test("with allow_from, an outsider gets the same answer as for an unknown host", async () => {
