@@ -95,7 +95,9 @@ test("a release that wants no port any more is not said to have lost one", async
 test("an instance does not end for a port that a daemon of it keeps", async () => {
   const port = freePort();
   const source = parent(port, `stdio: ["ignore", "pipe", "inherit"], detached: true`, "process.exit(1);");
-  await machine.deploy("keeper", source);
+  // In a sandbox, a daemon ends with its instance.
+  machine.write("keeper/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
+  await machine.ok(["deploy", machine.write("keeper/keeper.ts", source)]);
   const daemon = await machine.call<number>("keeper", "serverPid");
   try {
     const [pid] = await machine.pids("keeper");

@@ -24,7 +24,7 @@ async function levelOf(node: ClusterNode, service: string): Promise<string> {
     .level;
 }
 
-withOldBinaries("a service of 5e40779 goes on without a sandbox until its cell.toml asks for one", async () => {
+withOldBinaries("a service of 5e40779 goes on without a sandbox until its next deploy", async () => {
   await using cluster = TestCluster.ofHomes({ pi: { command: [await releasedBinary("5e40779")] } });
   const node = cluster.nodes[0]!;
   await node.up();
@@ -34,16 +34,7 @@ withOldBinaries("a service of 5e40779 goes on without a sandbox until its cell.t
   expect(await canWrite()).toBe(true);
   expect((await node.cell(["doctor"])).stdout).toContain("none for writer, deployed before Cell had one");
 
-  node.write("writer/index.ts", `${WRITER}\nexport const more = (): number => 1;`);
-  for (const flags of [[], ["--keep", "1"]]) {
-    const deploy = ["deploy", "./writer", "--observe", "0", ...flags];
-    for (const command of [[...deploy, "--dry-run"], deploy]) {
-      expect((await node.ok(command)).stderr).toContain("To turn it on, add [cell.capsid]");
-    }
-    expect(await canWrite()).toBe(true);
-  }
-
-  node.write("writer/cell.toml", "[cell.capsid]\n");
+  node.write("writer/index.ts", WRITER);
   expect((await node.ok(["deploy", "./writer"])).stderr).not.toContain("before Cell had one");
   expect(await canWrite()).toBe(await levelOf(node, "writer") === "none");
   expect((await node.cell(["doctor"])).stdout).not.toContain("before Cell had one");
