@@ -18,7 +18,7 @@ test.skipIf(process.platform !== "linux")("packages on the disks of two nodes", 
   const newPhoto = (): string => randomBytes(PHOTO_BYTES / 2).toString("hex");
   /** Deploys from ann to bob, and returns the path of the photo there. */
   const deploy = async (folder: string): Promise<string> => {
-    const { stdout } = await ann.ok(["deploy", folder, "--on", "bob", "--observe", "0", "--json"]);
+    const { stdout } = await ann.ok(["deploy", folder, "--on", "bob", "--observe", "0", "--json", "--yes"]);
     return join(bob.home, "packages", JSON.parse(stdout).package, "app/photo");
   };
 

@@ -37,7 +37,7 @@ beforeAll(async () => {
   cluster = await TestCluster.start({ shop: {} });
   await deploy("shop", GREETER);
   await deploy("billing", GREETER, '[cell.access]\nallow = ["gateway", "guest-landlock"]\n');
-  await deploy("plain", CLIENT);
+  await deploy("plain", CLIENT, '[cell.capsid]\nsandbox = "off"\n');
   gateway = await TestGateway.start(cluster.node("shop"));
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
@@ -78,7 +78,7 @@ for (const level of LEVELS) {
       expect(await statusFrom(guest, "/openapi.json?service=billing")).toBe(level === "landlock" ? 200 : 403);
     });
 
-    test("takes nothing from the machine's users, and from a service that sees the machine", async () => {
+    test("takes nothing from the machine's users, and from a service without a sandbox", async () => {
       expect([await ownStatus(LOGS), await ownStatus("/shop/greet"), await statusFrom("plain", LOGS)]).toEqual([
         200,
         200,

@@ -57,6 +57,6 @@ test.skipIf(process.platform !== "linux" || lacksTools("git", "python3"))(
       expect(await reader.cell(["deploy", "thumbs", ...options], bare)).toMatchObject(refusal);
     }
     reader.write("thumbs/cell.toml", '[cell]\nexternal = ["resizer"]\n[cell.capsid]\nsandbox = "off"\n');
-    await reader.ok(["deploy", "thumbs"], bare);
+    await reader.ok(["deploy", "thumbs", "--yes"], bare);
   },
 );

@@ -42,7 +42,7 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksTools("git"))("a store without 
     [here, there] = cluster.nodes as [ClusterNode, ClusterNode];
     await here.ok(["deploy", "consensus"]);
     for (const node of cluster.nodes) {
-      node.write("boxed/cell.toml", "[cell.capsid]\n");
+      node.write("plain/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
       for (const name of ["boxed", "plain"]) {
         await node.ok(["deploy", node.write(`${name}/${name}.ts`, CALLER), "--on", node.name]);
       }
@@ -91,7 +91,7 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksTools("git"))("a store without 
     },
   );
 
-  test("is open to the owner's other services, as before", async () => {
+  test("is open to the owner's services without a sandbox", async () => {
     for (const node of cluster.nodes) {
       expect(await ask(node, "plain", ["range", { prefix: "" }], ["leases"]))
         .toEqual([expect.stringContaining(KEY), expect.stringContaining(KEY)]);

@@ -66,7 +66,8 @@ declare module "cell" {
      */
     pure?: boolean;
     /**
-     * The longest a call may take when its caller sets no shorter deadline.
+     * The longest a call may take when its caller sets no shorter deadline. An event's handler is told to stop then,
+     * and is retried only after it has ended.
      * @default 30_000 for calls without streams, no limit for streams
      */
     timeoutMs?: number;

@@ -51,7 +51,7 @@ test.skipIf(lacksLevel("bubblewrap"))(
     machine.write("shop/cell.toml", toml);
     expect(await machine.cell(["deploy", "shop"])).toMatchObject({ exit: 1, stderr: expect.stringContaining(line) });
     machine.write("shop/cell.toml", `${toml}[cell.capsid]\n${line}\n`);
-    await machine.ok(["deploy", "shop", "--observe", "0s"]);
+    await machine.ok(["deploy", "shop", "--observe", "0s", "--yes"]);
   },
 );
 

@@ -85,7 +85,7 @@ describe.skipIf(lacksLevel("bubblewrap"))("with bubblewrap", () => {
 
   test("the log says how to open what the sandbox has closed", async () => {
     expect((await machine.cell(["call", "own", "read", at("diary")])).stderr).toContain("ENOENT");
-    expect((await machine.ok(["logs", "own"])).stdout).toContain('sandbox = "off"');
+    expect((await machine.ok(["logs", "own"])).stdout).toContain(`read = ["${at("diary")}"]`);
   });
 
   test("the variables of a service reach neither the command line nor the environment of bubblewrap", async () => {
