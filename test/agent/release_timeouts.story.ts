@@ -26,7 +26,7 @@ function service(name: string, line: string, source = SLOW): string {
 
 /** Begins a call that goes on for ever. */
 async function beginCall(name: string) {
-  const file = join(machine.folder, `${name}.waiting`);
+  const file = join(machine.home, "data", name, "waiting");
   const finished = machine.cell(["call", name, "wait", `file=${file}`]);
   await until(() => existsSync(file), "the call");
   return { finished };

@@ -54,6 +54,8 @@ test.skipIf(process.platform !== "linux")(
     const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
     one.write("vault/cell.toml", '[cell.access]\nallow = ["clerk"]\n');
     await one.ok(["deploy", one.write("vault/vault.ts", VAULT)]);
+    // Only without a sandbox does a daemon outlive its service.
+    two.write("cell.toml", '[cell.capsid]\nsandbox = "off"\n');
     await Promise.all([one, two].map(async (node) => {
       await node.deploy("clerk", CLERK);
       for (const lines of [AS_IT_IS, WITHOUT_ENVIRONMENT]) {
@@ -65,7 +67,7 @@ test.skipIf(process.platform !== "linux")(
       await second.start();
       expect(await first.call()).toBe('"clerk"\n');
       await node.ok(["stop", "clerk"]);
-      expect(await second.call()).toBe('"clerk"\n');
+      if (node === two) expect(await second.call()).toBe('"clerk"\n');
       expect((await node.cell(["call", "vault", "open"])).stderr).toContain("commands at a shell and scripts (cell)");
     }));
   },

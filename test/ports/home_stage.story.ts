@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { cpSync, mkdirSync, readFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, readFileSync } from "node:fs";
 import { machine } from "node:os";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
@@ -78,6 +78,9 @@ async function prepare({ folder }: ClusterNode): Promise<void> {
   cpSync(join(import.meta.dir, "apps"), folder, { recursive: true });
   cpSync(TOOLS.mosquitto, join(folder, "tools"), { recursive: true, verbatimSymlinks: true });
   cpSync(join(TOOLS.gitea, "env/bin/gitea"), join(folder, "tools/gitea"));
+  for (const service of SERVICES) {
+    appendFileSync(join(folder, service, "cell.toml"), `[cell.capsid]\nread = ["${folder}/tools"]\n`);
+  }
   await run(["chown", "-R", `--reference=${folder}`, "tools", ...SERVICES], folder);
 }
 

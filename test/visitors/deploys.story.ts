@@ -45,6 +45,8 @@ command = ["node", "server.cjs"]
 [cell.http]
 hosts = ["chat.localhost"]
 sticky = true
+[cell.capsid]
+read = ["${VITE_FOLDER}"]
 [cell.routing]
 strategy = "round-robin"`;
 

@@ -84,7 +84,7 @@ for (const commit of FIRST_RELEASES) {
       await deployWaiter(newer, "waiter", "1m", "--keep", "every-node");
       await deployWaiter(newer, "waiter", "2m");
       await older.ok(["rollback", "waiter"]);
-      const file = join(newer.folder, "waiting");
+      const file = join(newer.home, "data/waiter/waiting");
       const call = newer.cell(["call", "waiter", "wait", `file=${file}`]);
       await until(() => existsSync(file), "the call");
       await newer.ok(["stop", "waiter", "--detach"]);
