@@ -17,7 +17,7 @@ SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.js
 SOURCES += $(shell find lib/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
 # `cell help guide` shows the pages for users.
-SOURCES += $(filter-out docs/README.md docs/internals/%,$(wildcard docs/*.md docs/*/*.md))
+SOURCES += CHANGELOG.md $(filter-out docs/README.md docs/internals/%,$(wildcard docs/*.md docs/*/*.md))
 # The binary names its commit, and git appends to this log whenever HEAD moves.
 SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 

@@ -15,9 +15,13 @@ export const USER_PAGES: readonly string[] = [
   "troubleshooting.md",
 ];
 
-/** The Markdown of each page by its path below `docs`: a JSON object, compressed with zstd, in base64. */
+/**
+ * The Markdown of each page by its path below `docs`, and the changelog as if it stood there: a JSON object, compressed
+ * with zstd, in base64.
+ */
 export function packedPages(): string {
   const paths = USER_PAGES.flatMap((pattern) => [...new Bun.Glob(pattern).scanSync(DOCS)].sort());
   const pages = Object.fromEntries(paths.map((path) => [path, readFileSync(join(DOCS, path), "utf8")]));
+  pages["changelog.md"] = readFileSync(join(DOCS, "../CHANGELOG.md"), "utf8").replaceAll("](docs/", "](");
   return Bun.zstdCompressSync(JSON.stringify(pages)).toString("base64");
 }

@@ -22,7 +22,7 @@ test("the binary lists every page for users under a topic of its own", async () 
   const pages = filesOf("docs/**/*.md").filter((path) => !/^docs\/(internals\/|README)/.test(path));
   const { stdout } = await machine.cell(["help", "guide"]);
   const listed = new Set(stdout.match(/(?<=^ {2})\S+/gm));
-  expect([...listed].sort()).toEqual(pages.map((path) => basename(path, ".md")).sort());
+  expect([...listed].sort()).toEqual(["changelog", ...pages.map((path) => basename(path, ".md"))].sort());
   expect((await machine.cell(["help", "guide", "--help"])).stdout).toBe(stdout);
 });
 

@@ -6,9 +6,11 @@ import { runInSession } from "../remote/run_in_session.ts";
 import { shareConnection, THIS_MACHINE } from "../remote/ssh.ts";
 import type { Binary } from "../setup/find_binary.ts";
 import { obtainBinary } from "../setup/obtain_binary.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
+import { changedDefaults } from "./changed_defaults.ts";
 import { type Target, upgradeOverSsh } from "./over_ssh.ts";
 import { type NodeResult, upgradeCluster } from "./upgrade_cluster.ts";
 
@@ -16,7 +18,7 @@ import { type NodeResult, upgradeCluster } from "./upgrade_cluster.ts";
 export function command(program: Program): AnyCommand {
   return createCommand("upgrade", {
     description: "Bring every node of the cluster to this version of Cell, one after the other. " +
-      "The first node that is not healthy afterwards is put back, and the run stops.",
+      "It first names the changes that concern the cluster. The first node that is not healthy afterwards is put back, and the run stops.",
     examples: [
       ["cell upgrade --remote root@vps", "to the version of this cell"],
       ["cell upgrade --from dist/release", "to the version of a release"],
@@ -28,11 +30,18 @@ export function command(program: Program): AnyCommand {
     .option("--remote <host>", "upgrade the cluster of this ssh host")
     .option("--ssh <hosts...>", "first upgrade these nodes over ssh")
     .option("--allow-downgrade", "also replace a newer build")
+    .option("--yes", "do not ask after naming the changes")
     .option("--json", "print one array")
-    .action(async ({ from, remote, ssh = [], allowDowngrade = false, json }) => {
+    .action(async ({ from, remote, ssh = [], allowDowngrade = false, yes, json }) => {
       const target = targetOf(from, allowDowngrade);
-      for (const host of ssh.map((host) => checkedHost(host, "--ssh"))) await upgradeOverSsh(host, target);
-      if (remote !== undefined) await connect(checkedHost(remote, "--remote"), target);
+      const sshHosts = ssh.map((host) => checkedHost(host, "--ssh"));
+      const isConnected = remote === undefined || await connect(checkedHost(remote, "--remote"));
+      if (isConnected) await confirmChanges(yes);
+      for (const host of sshHosts) await upgradeOverSsh(host, target);
+      if (!isConnected) {
+        await upgradeOverSsh(remote, target);
+        await runInSession(remote, "client", ["upgrade"]);
+      }
       const results = await upgradeCluster(program, remote ?? THIS_MACHINE, target);
       if (json) await printJson(results);
       else await printLines(results.map(lineOf));
@@ -60,14 +69,23 @@ function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
   return { binaryFor, allowsDowngrade };
 }
 
-/** Connects to `host`. If its Cell is too old for `--remote`, upgrades it over ssh first. */
-async function connect(host: string, target: Target): Promise<void> {
+/** Names the changes that concern the cluster. At a terminal it then asks, so that the user can take their steps first. */
+async function confirmChanges(isConfirmed: true | undefined): Promise<void> {
+  const changes = await changedDefaults();
+  if (changes.length === 0) return;
+  say("These changes concern this cluster:");
+  for (const change of changes) say(onOneLine(`- ${change}`));
+  await confirm("cell help guide changelog has all changes, each with its step.", isConfirmed || !process.stdin.isTTY);
+}
+
+/** Connects to `host`. Returns false if its Cell is too old for `--remote`. */
+async function connect(host: string): Promise<boolean> {
   await shareConnection(host);
   try {
     await runInSession(host, "client", ["upgrade"]);
+    return true;
   } catch (error) {
     if (!hasReason(error, "no-remote")) throw error;
-    await upgradeOverSsh(host, target);
-    await runInSession(host, "client", ["upgrade"]);
+    return false;
   }
 }

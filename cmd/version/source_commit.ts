@@ -15,6 +15,7 @@ const SOURCES = [
   "scripts/build.ts",
   "scripts/program_sources.ts",
   "scripts/bytecode.order",
+  "CHANGELOG.md",
   ...USER_PAGES.map((pattern) => `docs/${pattern}`),
 ];
 
