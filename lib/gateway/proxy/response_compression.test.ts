@@ -60,3 +60,11 @@ test("after each part, a client can unpack all bytes so far", () => {
     expect(gunzipSync(Buffer.concat(sent))).toEqual(Buffer.concat([...parts, last]));
   }));
 });
+
+test("a page of another site gets no compressed answer with the visitor's cookie", () => {
+  const asked: Fields[] = [{ cookie: "a=1" }, { "sec-fetch-site": "cross-site" }, {
+    cookie: "a=1",
+    "sec-fetch-site": "cross-site",
+  }];
+  expect(asked.map((one) => negotiated({}, one) !== false)).toEqual([true, true, false]);
+});

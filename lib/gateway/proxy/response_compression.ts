@@ -17,8 +17,10 @@ const TAG_END = '-cell-gzip"';
 /** RFC 1952: deflate, no flags, no time, an unknown system. */
 const GZIP_HEADER = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
 
-/** Whether the headers of a request accept gzip. */
+/** Whether the headers of a request accept gzip, and compression is safe for it. */
 export function takesGzip(asked: Headers): boolean {
+  // Another site's page could guess a secret of the visitor's page from the compressed lengths (BREACH).
+  if (asked.get("sec-fetch-site") === "cross-site" && (asked.has("cookie") || asked.has("authorization"))) return false;
   const found = /(?:^|,)\s*gzip\s*(?:;\s*q=([\d.]+))?/i.exec(asked.get("accept-encoding") ?? "");
   return found !== null && Number(found[1] ?? 1) > 0;
 }
