@@ -109,19 +109,57 @@ test("requests get the same answers directly and through the gateway", async () 
   for (const seed of propertySeeds()) await fc.assert(fc.asyncProperty(requests, isFaithful), { seed, numRuns: 600 });
 });
 
-test("the listed differences: the path is resolved, a GET loses its body, and X-Forwarded-For is the gateway's", async () => {
+test("the listed differences: the path is resolved, and X-Forwarded-For is the gateway's", async () => {
   const { headers } = await exchange(proxyPort, {
     method: "GET",
     target: "/a/../b/%2e%2e/c\\d?q='#top",
     headers: [["Host", HOST], ["X-Forwarded-For", "6.6.6.6"]],
-    body: Buffer.from("lost"),
+    body: undefined,
     isChunked: false,
   });
   expect(JSON.parse(atob(headers.get("x-seen")![0]!))).toMatchObject({
     url: "/c/d?q=%27",
     headers: { "x-forwarded-for": "127.0.0.1", "x-forwarded-proto": "http", "x-forwarded-host": HOST },
-    body: Bun.SHA256.hash("", "hex"),
   });
+});
+
+test.each([["GET", false], ["GET", true], ["HEAD", false]])("a %s with a body gets 400", async (method, isChunked) => {
+  const request: RawRequest = { method, target: "/", headers: [["Host", HOST]], body: Buffer.from("{}"), isChunked };
+  expect((await exchange(proxyPort, request)).status).toBe(400);
+});
+
+test("pings and pongs pass between a client and a site, and each ping gets one pong", async () => {
+  node.write("beat/cell.toml", '[cell.http]\nhosts = ["beat.example.com"]');
+  node.write(
+    "beat/index.js",
+    `export default {
+      fetch: (request, server) => server.upgrade(request) ? undefined : new Response(),
+      websocket: {
+        open: (socket) => socket.ping("site"),
+        message: (socket, text) => socket.send(text),
+        ping: (socket, bytes) => socket.send("pinged by " + bytes),
+        pong: (socket, bytes) => socket.send("answered " + bytes),
+      },
+    };`,
+  );
+  await node.ok(["deploy", "beat"]);
+  const socket = new WebSocket(`ws://127.0.0.1:${proxyPort}/`, { headers: { host: "beat.example.com" } });
+  const events: string[] = [];
+  for (const type of ["message", "ping", "pong"]) {
+    socket.addEventListener(type, (event) => events.push(`${type} ${(event as MessageEvent).data}`));
+  }
+  await until(() => events.length === 2, "the site's ping");
+  socket.ping("client");
+  socket.send("end");
+  await until(() => events.includes("message end"), "the echo");
+  socket.close();
+  expect(events).toEqual([
+    "ping site",
+    "message answered site",
+    "pong client",
+    "message pinged by client",
+    "message end",
+  ]);
 });
 
 test.each([

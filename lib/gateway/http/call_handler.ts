@@ -17,7 +17,7 @@ import {
   takesStream,
 } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
-import { RETRY_AFTER } from "../proxy/mod.ts";
+import { isBodyHidden, RETRY_AFTER } from "../proxy/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
 import { PLAIN_TIMEOUT_MS, readCallHeaders } from "./call_headers.ts";
 import { responseOf } from "./compression.ts";
@@ -81,6 +81,8 @@ export class CallHandler {
     const { request } = asked;
     const target = await this.#targetOf(asked);
     const { method } = target;
+    // The method would run without the arguments in that body.
+    if (isBodyHidden(request)) throw refusal("INVALID_ARGUMENT", `a ${request.method} cannot have a body. Send a POST`);
     const isGet = request.method === "GET";
     if (isGet && request.headers.get("upgrade")?.toLowerCase() === "websocket") return this.#upgrade(asked, target);
     if (request.method !== "POST") assertGet(request, target);

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import type { Site } from "../proxy/mod.ts";
 import { requestTarget } from "./request_target.ts";
 import { SiteHandler } from "./site_handler.ts";
 
@@ -25,4 +26,17 @@ test.each([
   const site = { service: "web", methods: "/rpc", hasPassword: true };
   const response = await handler.answerPublic(request, only(), only(site), requestTarget(request.url), only());
   expect(response?.status).toBe(status);
+});
+
+test.each([
+  [{}, "https://other.example"],
+  [{ "access-control-allow-credentials": "true" }, null],
+])("with the headers %j, a preflight passes without the password and the program, for %s", async (own, allowed) => {
+  const handler = new SiteHandler(only(), only({ admitToSite: () => only() }), only(), only());
+  const headers = { origin: "https://other.example", "access-control-request-method": "PUT" };
+  const request = new Request("https://example.com/page", { method: "OPTIONS", headers });
+  const site = only<Site>({ service: "web", methods: null, hasPassword: true, settings: only({ headers: own }) });
+  const response = (await handler.answerPublic(request, only(), site, requestTarget(request.url), only()))!;
+  expect([response.status, response.headers.get("access-control-allow-origin")]).toEqual([204, allowed]);
+  expect(response.headers.has("access-control-allow-credentials")).toBe(false);
 });

@@ -16,7 +16,7 @@ import {
 } from "../proxy/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import type { CallHandler, CallRequest } from "./call_handler.ts";
-import { allowOrigin, preflightResponse } from "./cors.ts";
+import { allowOrigin, lockedPreflightResponse, preflightResponse } from "./cors.ts";
 import { decodedSegment, type RequestTarget } from "./request_target.ts";
 import { SitePasswords } from "./site_password.ts";
 
@@ -101,7 +101,10 @@ export class SiteHandler {
     const isTyped = methodIn(target.path, site.methods) !== undefined;
     // A preflight never has a password. Its answer is the same for any name of a method.
     const origin = isTyped && asked.request.method === "OPTIONS" ? this.gate.listedOrigin(asked.request) : undefined;
-    if (origin !== undefined) return Promise.resolve(preflightResponse(asked.request, origin));
+    const preflight = origin === undefined
+      ? lockedPreflightResponse(asked.request, site.settings)
+      : preflightResponse(asked.request, origin);
+    if (preflight !== undefined) return Promise.resolve(preflight);
     const isOpen = (): boolean => this.sites?.isOpen(site) ?? false;
     return this.#passwords.answer(
       { ...asked, isOpen },

@@ -35,8 +35,9 @@ export function webSocketCall(
 
 async function* textsOf(socket: ClientSocket): AsyncGenerator<string, void, void> {
   for await (const message of socket.messages()) {
-    if (message.length === 0) return socket.ignoreMessages();
-    yield String(message);
+    const text = String(message);
+    if (text === "") return socket.ignoreMessages();
+    yield text;
   }
   // Throw if the client disconnected without ending its stream, so that the method does not treat partial input as
   // complete.

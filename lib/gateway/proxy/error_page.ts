@@ -2,10 +2,10 @@ import { STATUS_CODES } from "node:http";
 
 const bodies = new WeakMap<Response, string | Uint8Array>();
 
-/** Returns a plain-text response with only the status and its reason phrase. */
-export function statusResponse(status: number, headers: Record<string, string> = {}): Response {
+/** Returns a plain-text response with the status and its reason phrase, and then the `advice` for the client. */
+export function statusResponse(status: number, headers: Record<string, string> = {}, advice?: string): Response {
   const own = { "Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-store", ...headers };
-  return errorPage(`${status} ${STATUS_CODES[status]}\n`, { status, headers: own });
+  return errorPage(`${status} ${STATUS_CODES[status]}${advice ? `: ${advice}` : ""}\n`, { status, headers: own });
 }
 
 /** Returns a page of Cell's own, to which `withIdOnPage` may add. */

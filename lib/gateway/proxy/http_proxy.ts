@@ -6,6 +6,8 @@ import {
   asUpgrade,
   INLINE_BODY_BYTES_MAX,
   isTunnelled,
+  passesPings,
+  PINGS_HEADER,
   PROXY_METHODS,
   type RequestHead,
   type ResponseHead,
@@ -145,6 +147,7 @@ export class HttpProxy {
   /** Forwards a request and returns the response, or undefined after a WebSocket upgrade. Never throws. */
   async answer(asked: SiteRequest): Promise<Response | undefined> {
     const { request, server } = asked;
+    if (isBodyHidden(request)) return this.#refuse(asked, `a ${request.method} cannot have a body. Send a POST`);
     try {
       const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
       const visit = visitOf(asked.service, asked.site.path, request, asked.head.target);
@@ -218,20 +221,16 @@ export class HttpProxy {
     const length = bodyLength(request);
     const isGet = length === 0 && (head.method === "GET" || head.method === "HEAD");
     const protocol = tunnelledProtocol(request);
-    if (isBodyHidden(request)) this.#logDropped(asked, "the body", "the runtime hides it with this method");
     if (length > INLINE_BODY_BYTES_MAX) {
-      if (protocol !== undefined) {
-        this.#logDropped(asked, "Upgrade", "the request's body is too long, or has no length");
-      }
-      return await this.#upload(asked, head);
+      if (protocol === undefined) return await this.#upload(asked, head);
+      return this.#refuse(asked, "Upgrade cannot pass: the request's body is too long, or has no length");
     }
     const body = isGet ? NO_BODY : await this.#bodies.during(request.bytes(), length);
     if (body === undefined) return incompleteBody(asked);
-    const upgraded = protocol === undefined
-      ? undefined
-      : await this.#openTunnel(asked, asUpgrade(head, protocol), body);
-    if (upgraded instanceof Response) return upgraded;
-    if (upgraded !== undefined) this.#logDropped(asked, "Upgrade", upgraded);
+    if (protocol !== undefined) {
+      const upgraded = await this.#openTunnel(asked, asUpgrade(head, protocol), body);
+      return upgraded instanceof Response ? upgraded : this.#refuse(asked, `Upgrade cannot pass: ${upgraded}`);
+    }
     const args = isGet ? [head] : [head, body];
     const call = this.#callOf<ResponsePart>(asked, isGet ? PROXY_METHODS.get : PROXY_METHODS.request, "request");
     const first = await call.begin(args).catch((error: CellError) => {
@@ -271,8 +270,9 @@ export class HttpProxy {
     if (!request.headers.has("sec-websocket-key")) return statusResponse(400);
     const call: ProxyCall<SocketPart> = this.#callOf(asked, PROXY_METHODS.webSocket, "stream");
     const socket = new ProxiedSocket(call, (error) => this.#logFailure(asked, error));
-    const response = (await call.beginWith(head, socket))?.response;
+    const response = (await call.beginWith({ ...head, headers: [...head.headers, ...PINGS_HEADER] }, socket))?.response;
     if (response?.head?.status !== UPGRADED) return await this.#respond(asked, response, refusalIn(call));
+    socket.client.takesPings = passesPings(response.head);
     let isUpgraded = false;
     try {
       if (this.options.stopping.aborted) return causedBy(statusResponse(503, RETRY_AFTER), "the gateway is stopping");
@@ -293,7 +293,7 @@ export class HttpProxy {
     return undefined;
   }
 
-  /** Passes on an upgrade to another protocol than WebSocket. Resolves to a reason if the request must go without it. */
+  /** Passes on an upgrade to another protocol than WebSocket. Resolves to a reason if it cannot pass. */
   async #openTunnel(asked: SiteRequest, head: RequestHead, body: Uint8Array): Promise<Response | string> {
     const client = asked.client ?? holdClient(asked.request, asked.server, body.length);
     if (typeof client === "string") return client;
@@ -357,8 +357,10 @@ export class HttpProxy {
     }
   }
 
-  #logDropped({ request, service }: SiteRequest, what: string, why: string): void {
-    this.#failures.add(request, service, `${what} is dropped: ${why}`);
+  /** Refuses a request that would arrive without one of its parts. The program would answer another question. */
+  #refuse({ request, service }: SiteRequest, why: string): Response {
+    this.#failures.add(request, service, why);
+    return statusResponse(400, { Connection: "close" }, why);
   }
 
   /** Logs a failure that leads to no 5xx. */

@@ -10,7 +10,7 @@
  *
  * **Another upgrade than WebSocket becomes a tunnel** (`proxied_tunnel.ts`) once the program has answered 101. Until then it
  * is an ordinary request, with the same routes and guards. The runtime's server hands out no connection, so `hidden_parts.ts`
- * takes it from the server. The gateway drops and logs the parts that the runtime does not expose.
+ * takes it from the server. The gateway refuses a request with a part that the runtime does not expose.
  *
  * **The gateway has no balancer of its own.** It is an ordinary caller, so it chooses, wakes and retries as every caller does.
  *
@@ -33,6 +33,7 @@
 export { makePrivate } from "./canary_cookie.ts";
 export { redirectResponse } from "./client_response.ts";
 export { statusResponse } from "./error_page.ts";
+export { isBodyHidden } from "./hidden_parts.ts";
 export * from "./http_proxy.ts";
 export { ClientWaits, heldBytesOf } from "./client_waits.ts";
 export { CALLS_MAX } from "./lanes.ts";

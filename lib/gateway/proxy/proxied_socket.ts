@@ -1,6 +1,12 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
-import type { SocketMessage, SocketPart } from "../../service/proxy_protocol/mod.ts";
-import { ClientSocket } from "../websocket/mod.ts";
+import {
+  type ControlFrame,
+  controlFrameIn,
+  controlMessage,
+  type SocketMessage,
+  type SocketPart,
+} from "../../service/proxy_protocol/mod.ts";
+import { ClientSocket, isControlFrame } from "../websocket/mod.ts";
 import type { ClientStream, ProxyCall } from "./proxy_call.ts";
 
 /** Close codes (RFC 6455, 7.4). The first two stand for a close without a code, and for a lost connection. */
@@ -21,6 +27,8 @@ export class ProxiedSocket implements ClientStream {
   readonly client: ClientSocket = new ClientSocket(() => this.#run());
   readonly #opened = Promise.withResolvers<void>();
   #attempt = 0;
+  /** The client's pings that the runtime has answered, and the program has not yet. */
+  #answeredPings = 0;
 
   constructor(private readonly call: ProxyCall<SocketPart>, private readonly onBroken: (error: unknown) => void) {}
 
@@ -29,9 +37,12 @@ export class ProxiedSocket implements ClientStream {
     await this.#opened.promise;
     if (attempt !== this.#attempt) return;
     for await (const message of this.client.messages()) {
-      yield typeof message === "string"
-        ? { kind: "text", bytes: Buffer.from(message) }
-        : { kind: "binary", bytes: message };
+      if (typeof message === "string") yield { kind: "text", bytes: Buffer.from(message) };
+      else if (!isControlFrame(message)) yield { kind: "binary", bytes: message };
+      else {
+        if (message.control === "ping") this.#answeredPings++;
+        yield controlMessage(message);
+      }
     }
     const { code, reason } = this.client.closure!;
     if (code === ABNORMAL_CLOSURE) return this.call.cancel();
@@ -65,10 +76,19 @@ export class ProxiedSocket implements ClientStream {
     }
   }
 
-  #pass({ kind, bytes, code }: SocketMessage): Promise<void> | void {
+  #pass(message: SocketMessage): Promise<void> | void {
+    const frame = controlFrameIn(message);
+    if (frame !== undefined) return this.#passControl(frame);
+    const { kind, bytes, code } = message;
     if (kind === "binary") return this.client.send(bytes);
     // Decode with Buffer, because a TextDecoder would drop a leading U+FEFF.
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
     return kind === "text" ? this.client.send(text) : this.client.close(code, text);
+  }
+
+  #passControl(frame: ControlFrame): Promise<void> | void {
+    if (frame.control === "ping" || this.#answeredPings === 0) return this.client.send(frame);
+    // The client would get two pongs for one ping.
+    this.#answeredPings--;
   }
 }

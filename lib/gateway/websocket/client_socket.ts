@@ -1,4 +1,5 @@
 import { KIB, MIB, Notifier } from "../../base/mod.ts";
+import type { ControlFrame } from "../../service/proxy_protocol/mod.ts";
 
 /**
  * The maximum size of a message. The runtime buffers it internally, so only this and the number of sockets bound the
@@ -11,13 +12,15 @@ const WAITING_BYTES_MAX = 256 * KIB;
 const MESSAGE_COST = 64;
 const MESSAGE_TOO_BIG = 1009;
 
-type Message = string | Uint8Array;
+type Message = string | Uint8Array | ControlFrame;
 type Socket = Bun.ServerWebSocket<ClientSocket>;
 
 /** The WebSocket of a client. It is the `data` of `server.upgrade`. */
 export class ClientSocket {
   /** The code and the reason with which the socket has closed. */
   closure: { readonly code: number; readonly reason: string } | undefined;
+  /** Whether `messages` includes the client's pings and pongs. The runtime answers a ping in any case. */
+  takesPings = false;
   readonly #waiting: Message[] = [];
   #waitingBytes = 0;
   #takesMessages = true;
@@ -58,7 +61,8 @@ export class ClientSocket {
 
   /** Resolves when the message has left the process, or the socket has closed. */
   async send(message: Message): Promise<void> {
-    this.#socket.send(message);
+    if (isControlFrame(message)) this.#socket[message.control](message.bytes);
+    else this.#socket.send(message);
     while (this.closure === undefined && this.#socket.getBufferedAmount() > 0) {
       await this.#changed.after(this.#changed.count);
     }
@@ -80,7 +84,8 @@ export class ClientSocket {
   }
 
   onMessage(message: Message): void {
-    const bytes = Buffer.byteLength(message);
+    if (isControlFrame(message) && !this.takesPings) return;
+    const bytes = Buffer.byteLength(isControlFrame(message) ? message.bytes : message);
     if (bytes > this.bytesMax) return this.close(MESSAGE_TOO_BIG, "");
     if (!this.#takesMessages) return;
     this.#waiting.push(message);
@@ -100,6 +105,11 @@ export class ClientSocket {
   }
 }
 
+/** Whether a message of a `ClientSocket` is a ping or a pong. */
+export function isControlFrame(message: Message): message is ControlFrame {
+  return typeof message === "object" && "control" in message;
+}
+
 /** Gives the events of each WebSocket to its `ClientSocket`. The runtime pings a silent client, and drops one that does not answer. */
 export const SOCKET_HANDLER: Bun.WebSocketHandler<ClientSocket> = {
   maxPayloadLength: MESSAGE_BYTES_MAX,
@@ -109,6 +119,8 @@ export const SOCKET_HANDLER: Bun.WebSocketHandler<ClientSocket> = {
   idleTimeout: 30,
   open: (socket) => socket.data.onOpen(socket),
   message: (socket, message) => socket.data.onMessage(message),
+  ping: (socket, bytes) => socket.data.onMessage({ control: "ping", bytes }),
+  pong: (socket, bytes) => socket.data.onMessage({ control: "pong", bytes }),
   drain: (socket) => socket.data.onDrain(),
   close: (socket, code, reason) => socket.data.onClose(code, reason),
 };

@@ -1,9 +1,9 @@
-import { CellError, failureMark, headerOf, outageOf, outageResponse, withoutHeaders } from "../../base/mod.ts";
+import { CellError, failureMark, headerOf, outageOf, outageResponse } from "../../base/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
 import { type FetchExport, hasRoutes } from "./fetch_export.ts";
 import { type PrivateServer, type RequestHandler, startPrivateServer } from "./private_server.ts";
-import { NO_BYTES, type Reply } from "./reply.ts";
+import type { Reply } from "./reply.ts";
 import { describeRequest, type RequestBody, type Source } from "./request.ts";
 import { sendResponse } from "./send_response.ts";
 
@@ -44,10 +44,9 @@ export class FetchSource implements Source {
   }
 
   request(head: RequestHead, body: RequestBody, reply: Reply): void {
-    if (head.method === "GET" && (!(body instanceof Uint8Array) || body.length > 0)) {
-      this.log(`warn: the body of ${describeRequest(head)} is dropped: the runtime gives \`fetch\` no body with a GET`);
-      const headers = withoutHeaders(head.headers, (name) => name === "content-length");
-      return this.request({ ...head, headers }, NO_BYTES, reply);
+    // The runtime's `Request` would have no body.
+    if ((head.method === "GET" || head.method === "HEAD") && (!(body instanceof Uint8Array) || body.length > 0)) {
+      return reply.sendText(head.method, 400, `Bad Request: a ${head.method} cannot have a body. Send a POST`);
     }
     if (this.#hasRoutes) return this.#privateServer().request(head, body, reply);
     const controller = new AbortController();

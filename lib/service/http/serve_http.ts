@@ -72,7 +72,7 @@ export function serveHttp(options: HttpOptions): HttpService {
       const reply = new Reply(true);
       if (upgradeMethodOf(head) === undefined) source.webSocket(checkedHead(head, "none"), messages, reply);
       else if (source.upgrade !== undefined) source.upgrade(head, messages, reply);
-      // The gateway then sends an ordinary request. With an error, any visitor could have the release rolled back.
+      // The gateway then refuses the request. With an error, any visitor could have the release rolled back.
       else reply.end();
       return reply;
     },

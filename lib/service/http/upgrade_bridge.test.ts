@@ -50,11 +50,10 @@ test("a cancelled call closes the program's connection", async () => {
   await Promise.all([once(own, "close"), parts.return()]);
 });
 
-test("a default export ends the call without a part or an error, and gets a GET without its body", async () => {
+test("a default export ends the call without a part or an error, and refuses a GET with a body", async () => {
   const web = serve({ exported: { fetch: ({ headers }: Request) => new Response([...headers.keys()].join()) } });
   expect(await answerOf(upgrade(web, [""]))).toMatchObject({ parts: [], error: undefined });
-  expect((await answerOf(web.call("request", headOf("GET", "/find"), Buffer.from("{}")))).text).toBe("host");
-  expect(web.lines).toContainEqual(expect.stringContaining("the body of GET /find is dropped"));
+  expect((await answerOf(web.call("request", headOf("GET", "/find"), Buffer.from("{}")))).status).toBe(400);
 });
 
 test("the program behind a single-page site gets the body of a GET", async () => {

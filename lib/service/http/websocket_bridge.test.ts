@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import type { Socket } from "node:net";
 import { MIB } from "../../base/mod.ts";
 import { until } from "../../rpc/testing/test_service.ts";
+import { controlMessage, passesPings, PINGS_HEADER } from "../proxy_protocol/mod.ts";
 import { answerOf, httpFixtures } from "./testing/served_http.ts";
 import { MESSAGE_BYTES_MAX } from "./websocket_frames.ts";
 
@@ -22,7 +23,7 @@ function echo(closes: unknown[] = []): object {
 }
 
 /** A program that accepts the handshake and then sends `frames`. `got` has what it has received since. */
-async function scripted(frames: string) {
+async function scripted(frames: string, ...headers: string[]) {
   const got: string[] = [];
   const program = await rawProgram((text, socket: Socket) => {
     const key = /sec-websocket-key: (.*)\r/.exec(text)?.[1];
@@ -30,9 +31,9 @@ async function scripted(frames: string) {
     const accept = Bun.SHA1.hash(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`, "base64");
     socket.write(`HTTP/1.1 101 Go\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n${frames}`, "latin1");
   });
-  const socket = serve(program).webSocket("/");
-  await socket.next();
-  return { socket, got };
+  const socket = serve(program).webSocket("/", ...headers);
+  const { head } = (await socket.next())!.response!;
+  return { socket, got, head: head! };
 }
 
 test("messages, the subprotocol and the program's close pass", async () => {
@@ -74,6 +75,15 @@ test("fragments are joined, and a ping between them is answered", async () => {
   expect((await socket.next())!.message).toEqual({ kind: "text", bytes: Buffer.from("aéb") });
   await until(() => got.length > 0);
   expect(got[0]!.slice(0, 2)).toBe("\x8a\x81");
+});
+
+test("a caller that offers pings gets the program's, and answers them itself", async () => {
+  const { socket, got, head } = await scripted("\x89\x01p", ...PINGS_HEADER);
+  expect(passesPings(head)).toBe(true);
+  expect((await socket.next())!.message).toEqual(controlMessage({ control: "ping", bytes: Buffer.from("p") }));
+  socket.send(controlMessage({ control: "pong", bytes: Buffer.from("own") }));
+  await until(() => got.length > 0);
+  expect(got[0]!.slice(0, 2)).toBe("\x8a\x83");
 });
 
 test.each([

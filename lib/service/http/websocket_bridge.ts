@@ -1,5 +1,12 @@
 import { CellError, headerOf, SECOND, withoutHeaders } from "../../base/mod.ts";
-import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
+import {
+  controlFrameIn,
+  controlMessage,
+  passesPings,
+  PINGS_HEADER,
+  type RequestHead,
+  type SocketMessage,
+} from "../proxy_protocol/mod.ts";
 import type { Connection, ConnectionUser } from "./connection.ts";
 import { Exchange, type ExchangeOwner } from "./exchange.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";
@@ -39,14 +46,16 @@ export function openWebSocket(
     if (headerOf(response.headers, "sec-websocket-accept") !== Bun.SHA1.hash(key + ACCEPT_SUFFIX, "base64")) {
       throw new Error("its sec-websocket-accept does not match the key");
     }
-    reply.send(101, withoutHeaders(response.headers, (name) => HANDSHAKE_HEADER.test(name)));
-    const bridge = new Bridge(owner, describeRequest(head), connection, reply);
+    const hasPings = passesPings(head);
+    const own = withoutHeaders(response.headers, (name) => HANDSHAKE_HEADER.test(name));
+    reply.send(101, hasPings ? [...own, ...PINGS_HEADER] : own);
+    const bridge = new Bridge(owner, describeRequest(head), connection, reply, hasPings);
     void bridge.forward(messages);
     bridge.onData(rest);
   }).start();
 }
 
-/** An open WebSocket to a program. It answers the program's pings itself. */
+/** An open WebSocket to a program. Unless the caller `hasPings`, it answers the program's pings itself. */
 class Bridge implements ConnectionUser {
   readonly #reader = new FrameReader((opcode, payload) => this.#onMessage(opcode, payload));
   #isCloseSent = false;
@@ -61,6 +70,7 @@ class Bridge implements ConnectionUser {
     private readonly request: string,
     private readonly connection: Connection,
     private readonly reply: Reply,
+    private readonly hasPings: boolean,
   ) {
     connection.user = this;
     // When the caller cancels, only start the close timeout. `forward` sends the close frame after the caller's
@@ -73,10 +83,11 @@ class Bridge implements ConnectionUser {
   async forward(messages: AsyncIterable<SocketMessage>): Promise<void> {
     const { connection } = this;
     try {
-      for await (const { kind, bytes, code } of messages) {
+      for await (const message of messages) {
+        const { kind, bytes, code } = message;
         if (connection.isClosed) return;
         if (kind === "close") return this.#sendClose(code, bytes);
-        connection.write(clientFrame(Opcode[kind], bytes));
+        connection.write(clientFrame(Opcode[controlFrameIn(message)?.control ?? kind], bytes));
         if (connection.isBackedUp) await connection.flushed();
       }
     } catch {
@@ -108,13 +119,14 @@ class Bridge implements ConnectionUser {
     const { connection, reply } = this;
     if (opcode === Opcode.text) reply.sendMessage({ kind: "text", bytes });
     else if (opcode === Opcode.binary) reply.sendMessage({ kind: "binary", bytes });
-    else if (opcode === Opcode.ping) connection.write(clientFrame(Opcode.pong, bytes));
     else if (opcode === Opcode.close) {
       const code = bytes.length < 2 ? undefined : bytes.readUInt16BE(0);
       reply.sendMessage({ kind: "close", bytes: bytes.subarray(2), ...code !== undefined && { code } });
       this.#sendClose(code, NO_BYTES);
       this.#end();
-    }
+    } else if (this.hasPings) {
+      reply.sendMessage(controlMessage({ control: opcode === Opcode.ping ? "ping" : "pong", bytes }));
+    } else if (opcode === Opcode.ping) connection.write(clientFrame(Opcode.pong, bytes));
   }
 
   #sendClose(code: number | undefined, reason: Uint8Array): void {

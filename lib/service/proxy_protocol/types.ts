@@ -111,7 +111,7 @@ export interface ResponsePart {
 export interface SocketMessage {
   readonly kind: "text" | "binary" | "close";
   readonly bytes: Uint8Array;
-  /** The close code, if this is a close that has one. */
+  /** The close code, if this is a close that has one. For a binary message, see `upgrades.ts`. */
   readonly code?: number;
 }
 

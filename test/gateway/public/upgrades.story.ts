@@ -122,18 +122,18 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("Linux"))("upgrades
     await client.has("GET ready.early");
   });
 
-  test("what the runtime hides from the gateway is dropped, and the log names it", async () => {
+  test("a request with a part that the runtime hides from the gateway is refused, and the log names it", async () => {
     using get = new RawHttp(ports.own, `GET /find HTTP/1.1\r\nHost: ${PLAIN_HOST}\r\nContent-Length: 2\r\n\r\n{}`);
-    await get.has("plain GET .");
-    await untilLogged("GET /find for shop: the body is dropped");
+    await get.has("400 Bad Request: a GET cannot have a body");
+    await untilLogged("GET /find for shop: a GET cannot have a body");
     using early = new RawHttp(ports.own, `${upgrade("GET /early")}early`);
-    await early.has("plain GET .");
-    await untilLogged("GET /early for shop: Upgrade is dropped: the client sent further bytes");
+    await early.has("HTTP/1.1 400");
+    await untilLogged("GET /early for shop: Upgrade cannot pass: the client sent further bytes");
     const secure = connectTls({ host: "127.0.0.1", port: gateway.httpsPort, ca: gateway.ca, servername: HOST });
     secure.write(upgrade("POST /secure", "", HOST));
-    expect(String(await once(secure, "data"))).toStartWith("HTTP/1.1 200");
+    expect(String(await once(secure, "data"))).toStartWith("HTTP/1.1 400");
     secure.destroy();
-    await untilLogged("POST /secure for shop: Upgrade is dropped: with TLS");
+    await untilLogged("POST /secure for shop: Upgrade cannot pass: with TLS");
   });
 
   test("a password and allow_from guard an upgrade", async () => {
@@ -159,14 +159,12 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("Linux"))("upgrades
     }
   });
 
-  test.skipIf(!HAS_OLD)("an older worker gets the request without its upgrade", async () => {
+  test.skipIf(!HAS_OLD)("an upgrade to an older worker is refused", async () => {
     await deploy(cluster.node("old"), "elder", 'hosts = ["elder.internal"]');
     await until(async () => (await gateway.plain("elder.internal", "/")).ok, "the older site");
     using client = new RawHttp(ports.own, `${upgrade("POST /", "Content-Length: 2\r\n", "elder.internal")}{}`);
-    await client.has("plain POST {}.");
-    client.socket.write(upgrade("GET /", "", "elder.internal"));
-    await client.has("plain GET .");
-    await untilLogged("for elder: Upgrade is dropped");
+    await client.has("HTTP/1.1 400");
+    await untilLogged("for elder: Upgrade cannot pass");
   });
 
   test("a deploy ends the tunnels, and so does the gateway's stop", async () => {
