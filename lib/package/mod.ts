@@ -95,6 +95,7 @@ export * from "./working_directory/mod.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
 export type { NativeCode, NativeFile } from "./native_code.ts";
 export * from "./npm_trial/mod.ts";
-export { hasSqliteHeader } from "./sqlite_header.ts";
+export { assertDatabasesArrive, keptDatabaseError, seededDatabases } from "./seeded_databases.ts";
 export { imageOfPackage } from "./image_of_package.ts";
 export type { DeployedImports } from "./unchanged_imports.ts";
+export { assertNothingBesideCode } from "./written_beside_code.ts";

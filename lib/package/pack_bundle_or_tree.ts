@@ -10,6 +10,7 @@ import {
   workingPathWarnings,
 } from "./bundler/mod.ts";
 import { beforeReleaseOf, programSettings, type ServiceConfig } from "./config/mod.ts";
+import { isInWalMode } from "./format/mod.ts";
 import type { CodeRequest, PackedCode } from "./unbundled/mod.ts";
 
 /** The maximum number of warnings to list. The rest are only counted. */
@@ -43,7 +44,9 @@ export function needsTree(config: ServiceConfig, graph: ImportGraph): boolean {
   const { files = [], external = [], writable = [] } = config;
   return files.length + external.length + writable.length > 0 || programSettings(config).http?.static !== undefined ||
     beforeReleaseOf(config) !== undefined || !graph.isFaithful ||
-    graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph);
+    graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph) ||
+    // The bundler would copy an imported database without the commits in its `-wal`.
+    graph.files.some((input) => !isInstalled(input) && isInWalMode(input));
 }
 
 /**

@@ -34,16 +34,48 @@ test("a deploy names what the build has made and the package leaves out", async 
   for (const key of ["files", "exclude"]) expect(await deploy(`${key} = [".next"]\n`)).not.toContain("not packed");
 }, MINUTE);
 
-test("a deploy names a changed database that stays as it is", async () => {
+test("a deploy stops if its database would not arrive, and never replaces the node's", async () => {
   await using node = new ClusterNode("ann");
   await node.up();
-  node.write("search/cell.toml", `[cell]\n${WORKER}`);
-  const deploy = async (table: string): Promise<string> => {
+  const deploy = async (table: string, settings = "", ...options: string[]): Promise<string> => {
+    node.write("search/cell.toml", `[cell]\n${WORKER}${settings}`);
     using database = new Database(join(node.folder, "search/index.db"));
     database.run(`create table if not exists ${table}(x)`);
-    return (await node.ok(["deploy", "search", "--observe", "0"])).stderr;
+    const { exit, stderr } = await node.cell(["deploy", "search", "--observe", "0", ...options]);
+    return `${exit === 0 ? "deployed" : "stopped"} ${stderr}`;
   };
-  expect(await deploy("first") + await deploy("first")).not.toContain("index.db has changed");
-  expect(await deploy("second")).toMatch(/index\.db has changed here.*give it a new name/);
+  const REFUSED = /^stopped.*the node has another index\.db/s;
+  expect([await deploy("first"), await deploy("first")]).toEqual(Array(2).fill(expect.stringMatching(/^deployed/)));
+  expect(await deploy("second", "", "--force")).toMatch(REFUSED);
+  await node.ok(["rm", "search"]);
+  expect(await deploy("second")).toMatch(REFUSED);
+  expect(await deploy("second", 'writable = ["index.db"]')).toStartWith("deployed");
   expect((await node.cell(["exec", "search", "--", "grep", "-c", "second", "index.db"])).stdout).toBe("0\n");
+}, MINUTE);
+
+test("a typed service reads the databases that it was deployed with, also in WAL mode", async () => {
+  await using node = new ClusterNode("ann");
+  await node.up();
+  node.write("prices/cell.toml", '[cell]\nfiles = ["data"]');
+  node.write("prices/data/.keep", "");
+  node.write(
+    "prices/index.ts",
+    `import { Database } from "bun:sqlite";
+    export function read(name: string): number {
+      using database = new Database("data/" + name);
+      if (name.endsWith(".db")) database.run("pragma journal_mode = wal");
+      return database.query<{ price: number }, []>("select price from prices").get()!.price;
+    }`,
+  );
+  const names = ["tea.db", "tea.catalog"];
+  using open = new DisposableStack();
+  const databases = names.map((name) => open.use(new Database(join(node.folder, "prices/data", name))));
+  for (const one of databases) {
+    one.run("pragma journal_mode = wal; create table prices(price); insert into prices values(0)");
+  }
+  for (const price of [10, 20]) {
+    for (const one of databases) one.run(`update prices set price = ${price}`);
+    await node.ok(["deploy", "prices", "--observe", "0"]);
+    for (const name of names) expect(await node.call<number>("prices", "read", name)).toBe(price);
+  }
 }, MINUTE);

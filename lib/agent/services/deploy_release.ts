@@ -10,7 +10,9 @@ import {
 import { CellError, COPIES_TEXT, orElse } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import {
+  assertDatabasesArrive,
   assertHasProgram,
+  assertNothingBesideCode,
   assertRunsHere,
   assertStaysWritable,
   beforeReleaseOf,
@@ -136,11 +138,16 @@ async function checkedPlan(
   });
   // Look for the program only if there are no encrypted variables, which may set a different PATH.
   if (plan.marks.sealed === undefined) assertHasProgram(packageManifest(code.sha256), plan.env);
-  if (!request.force && plan.action === "swapping") {
+  if (!request.force) {
     const running = orElse(() => packageManifest(plan.previous!.package), undefined);
-    if (running !== undefined) {
-      assertStaysWritable(running, packageManifest(code.sha256), join(home(), "data", service));
+    const manifest = packageManifest(code.sha256);
+    const dataFolder = join(home(), "data", service);
+    if (running !== undefined && plan.action === "swapping") {
+      assertStaysWritable(running, manifest, dataFolder);
+      if (plan.previous!.package !== code.sha256) assertNothingBesideCode(plan.previous!.package);
     }
+    // A kept service may come back to a node that still has its data.
+    if (plan.marks.kept === undefined) assertDatabasesArrive(running, manifest, dataFolder);
   }
   await sites.assertFree(service, code.sha256, plan.marks.origin, plan.marks.kept === undefined ? [] : "siblings");
   const sandboxWarnings = supervisor.sandboxes?.admit(service, { package: code.sha256, marks: plan.marks })?.warnings ??

@@ -10,6 +10,7 @@ export type { PinnedImage } from "./pinned_image.ts";
 export { duplicatesIn, type PlatformPart } from "./platform_parts.ts";
 export { CODE_NAME, serverFileIn } from "./server_files.ts";
 export { sha256Of } from "./sha256.ts";
+export { DATABASE_NAME, hasSqliteHeader, isInWalMode, JOURNAL_MODE_OFFSET } from "./sqlite_files.ts";
 export {
   foldersOf,
   isBehindLink,

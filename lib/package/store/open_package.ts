@@ -1,11 +1,22 @@
-import { chmodSync, lstatSync, mkdirSync, readFileSync, readlinkSync, type Stats, symlinkSync } from "node:fs";
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  type Stats,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { CellError, MINUTE, orElse, setBounded, tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import {
   CODE_FILE,
+  DATABASE_NAME,
   isBehindLink,
+  isInWalMode,
   MANIFEST_BYTES_MAX,
   MANIFEST_FILE,
   modesOf,
@@ -266,7 +277,22 @@ function* completion(folder: string, manifest: PackageManifest): DiskSteps<void>
     if (!found.isSymbolicLink() && (found.mode & 0o7777) !== mode) tolerating(["EROFS"], () => chmodSync(path, mode));
     yield;
   }
+  for (const name of Object.keys(manifest.files)) if (DATABASE_NAME.test(name)) addWalFiles(join(folder, name));
   yield* linksToData(folder, manifest);
+}
+
+/**
+ * SQLite opens a database in WAL mode in a read-only folder only if these two files exist. The manifest does not list
+ * them, because a process of root without a sandbox changes and deletes them.
+ */
+function addWalFiles(database: string): void {
+  for (const suffix of isInWalMode(database) ? ["-wal", "-shm"] : []) {
+    // A sandboxed worker uses those that the agent has made.
+    tolerating(
+      ["EEXIST", "EROFS", "EACCES"],
+      () => writeFileSync(database + suffix, "", { flag: "wx", mode: READABLE_MODE }),
+    );
+  }
 }
 
 function changed(folder: string, name: string): CellError {

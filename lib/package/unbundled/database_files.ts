@@ -2,11 +2,12 @@
 import { Database } from "bun:sqlite";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { CellError, MIB } from "../../base/mod.ts";
+import { isInstalled } from "../bundler/mod.ts";
+import { DATABASE_NAME, hasSqliteHeader, isInWalMode, JOURNAL_MODE_OFFSET } from "../format/mod.ts";
 import { type FileContent, sourceFile } from "../store/mod.ts";
 
 /** A larger database is read in chunks like any other file, so that memory does not grow with it. */
 const SNAPSHOT_BYTES_MAX = 16 * MIB;
-const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
 const JOURNAL_SUFFIX = /-(?:wal|shm|journal)$/;
 /**
  * Matches a database's relative path in a string or a database URL. After `+`, as in `__dirname + "/app.db"`, the path
@@ -67,4 +68,14 @@ export function consistentCopy(path: string): FileContent {
         "Let the program that uses it close it, or name it in .gitignore",
     );
   }
+}
+
+/** The content of a file that stays read-only in its package. A database gets the commits of its `-wal`. */
+export function readOnlyContent(path: string): FileContent {
+  if (isInstalled(path) || !hasSqliteHeader(path)) return sourceFile(path);
+  const copy = consistentCopy(path);
+  if (DATABASE_NAME.test(path) || !isInWalMode(path)) return copy;
+  // A node finds the databases that need a `-wal` by their names. Any other has to leave WAL mode to be readable.
+  const bytes = copy instanceof Uint8Array ? copy : readFileSync(path);
+  return bytes.fill(1, JOURNAL_MODE_OFFSET, JOURNAL_MODE_OFFSET + 2);
 }

@@ -1,17 +1,21 @@
 import { existsSync, readdirSync, realpathSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import ignore, { type Ignore } from "ignore";
 import { CellError } from "../../base/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
+import type { ServiceConfig } from "../config/mod.ts";
 import { PACKAGE_FILES_MAX } from "../format/mod.ts";
 import { isDatabase, isJournal } from "./database_files.ts";
-import { isInside, kindOf } from "./file_patterns.ts";
+import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { largestParts } from "./tree_size.ts";
 
 /** Matches the names that are never listed, at any depth. The variables in a cell.toml may be passwords. */
 const PRIVATE_NAME = /^(?:\.git|\.env(?:\..*)?|\.cell|cell\.toml|__pycache__)$/;
 const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore)$/;
+/** Matches the names of files that hold secrets, and of those that may hold a private key. */
+const SECRET_NAME = /\.(?:env|p12|pfx)$/i;
+const KEY_NAME = /\.(?:pem|key)$|\/id_(?:rsa|dsa|ecdsa|ed25519)$/i;
 
 /** The absolute paths in a folder. No link was followed. */
 export interface FolderListing {
@@ -87,9 +91,13 @@ export function gitignoreFilter(root: string): PathFilter {
 /**
  * Lists the `[cell.http] static` folder of the service in `folder`. Names that are never served are omitted, and
  * databases are listed separately. `.gitignore` applies only if the static folder is the service's folder itself.
- * Throws INVALID_ARGUMENT if it is missing or outside `folder`.
+ * Throws INVALID_ARGUMENT if it is missing or outside `folder`, or has a secret that `config` does not name.
  */
-export function listStaticFolder(folder: string, name: string): FolderListing & { readonly databases: string[] } {
+export function listStaticFolder(
+  folder: string,
+  name: string,
+  config: Pick<ServiceConfig, "files" | "exclude">,
+): FolderListing & { readonly databases: string[] } {
   const path = join(folder, name);
   if (kindOf(path) !== "folder") {
     throw new CellError(
@@ -106,6 +114,7 @@ export function listStaticFolder(folder: string, name: string): FolderListing & 
     root,
     (path, isFolder) => /^\.(?!well-known$)/.test(basename(path)) || isIgnored(path, isFolder),
   );
+  assertNoSecrets(folder, listing.files, config);
   // Vite's manifest is not served either, but it tells which files are hashed.
   const manifest = join(root, ".vite", "manifest.json");
   if (kindOf(manifest) === "file" && realpathSync(manifest) === manifest) listing.files.push(manifest);
@@ -114,4 +123,25 @@ export function listStaticFolder(folder: string, name: string): FolderListing & 
     (file) => isDatabase(file) ? "databases" : "files",
   );
   return { ...listing, files, databases };
+}
+
+/** Throws INVALID_ARGUMENT if a site would publish a private key or a file of variables that the user has not named. */
+function assertNoSecrets(
+  folder: string,
+  served: readonly string[],
+  { files = [], exclude = [] }: Pick<ServiceConfig, "files" | "exclude">,
+): void {
+  const isExcluded = matcherOf(folder, [...exclusionsOf(files), ...exclude]);
+  const isSecret = (file: string): boolean =>
+    SECRET_NAME.test(file) || (KEY_NAME.test(file) && /PRIVATE KEY-----/.test(textIfReadable(file) ?? ""));
+  const secret = served.find((file) =>
+    isSecret(file) && !isExcluded(file) && !files.some((name) => resolve(folder, name) === file)
+  );
+  if (secret === undefined) return;
+  const list = JSON.stringify([relative(folder, secret)]);
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `[cell.http] static: every visitor could read ${secret}, which looks like a secret. Move it out of the served ` +
+      `folder, or write [cell] exclude = ${list}. To publish it: files = ${list}`,
+  );
 }

@@ -27,6 +27,7 @@ import {
 import { type Reference, referenceReader, type Requirement } from "./file_references.ts";
 import { programSettings } from "../config/mod.ts";
 import { listStaticFolder } from "./folder_files.ts";
+import { isJournal } from "./database_files.ts";
 import { DeclaredPaths } from "./declared_paths.ts";
 import { TreeContent } from "./tree_layout.ts";
 import { beforeReleaseFiles } from "./before_release_files.ts";
@@ -292,7 +293,12 @@ export class NeededFiles {
       !matcherOf(this.request.configFolder, this.request.config.files ?? [])(path)
     );
     if (unasked !== undefined) {
-      this.warnings.push(`${place}: ${unasked} is left out: a link leads out of the project. ${FILES_ADVICE}`);
+      const list = JSON.stringify([relative(this.request.configFolder, unasked)]);
+      throw new CellError(
+        "INVALID_ARGUMENT",
+        `${place}: this may read ${unasked}, where a link leads out of the project. To pack it, write into cell.toml: ` +
+          `[cell] files = ${list}. If the service does not need it: exclude = ${list}`,
+      );
     }
     for (const path of found) this.#addByPath(path);
     // A pattern that starts at the source's own folder or above may match unintended files, so the deploy's note lists
@@ -351,7 +357,7 @@ export class NeededFiles {
     const { config, configFolder } = this.request;
     const name = programSettings(config).http?.static;
     if (name === undefined) return;
-    const { files, links } = listStaticFolder(configFolder, name);
+    const { files, links } = listStaticFolder(configFolder, name, config);
     this.content.follow(join(configFolder, name));
     for (const file of files) if (!this.#isExcluded(file)) this.content.add(file);
     for (const link of links) this.content.addLinkToContent(link);
@@ -391,7 +397,7 @@ export class NeededFiles {
   }
 
   #counts(path: string): boolean {
-    return !this.#hidden.has(path) && !this.#foreign.has(path);
+    return !this.#hidden.has(path) && !this.#foreign.has(path) && !isJournal(path);
   }
 }
 

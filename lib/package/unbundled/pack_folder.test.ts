@@ -15,6 +15,8 @@ import { dataDirectory } from "../../host/home/mod.ts";
 import { PROXY_METHODS } from "../../service/proxy_protocol/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import {
+  assertDatabasesArrive,
+  assertNothingBesideCode,
   assertStaysWritable,
   buildPackage,
   linkFiles,
@@ -23,6 +25,7 @@ import {
   serviceFiles,
   serviceSource,
   sourceEntry,
+  unshareFiles,
 } from "../mod.ts";
 
 const PROGRAM = '[cell]\ncommand = ["python3", "app.py"]\n';
@@ -90,6 +93,39 @@ test("the key of a backup is left out, but not a program's own file of that name
   const files = { "cell.toml": PROGRAM, "app.py": "", "backup.key": `${"a1".repeat(24)}\n`, "tls/backup.key": "PEM" };
   const { sha256 } = await buildPackage(write(place, files));
   expect(namesIn(await openPackage(sha256))).toEqual(["app.py", "tls/backup.key"]);
+});
+
+test.each(["prod.env", "tls/site.key", "id_ed25519"])("a site publishes %s only if files names it", async (name) => {
+  await using place = new TestHome();
+  const secret = `dist/${name}`;
+  const folder = write(place, { "dist/ca.pem": "CERTIFICATE-----", [secret]: "-----BEGIN OPENSSH PRIVATE KEY-----" });
+  const namesWith = async (settings: string): Promise<string[]> =>
+    namesIn(await pack(write(place, { "cell.toml": `[cell]\n${settings}\n${SITE}` })));
+  await expect(namesWith('files = ["dist"]')).rejects.toThrow(`every visitor could read ${join(folder, secret)}`);
+  expect(await namesWith(`exclude = ["${secret}"]`)).toEqual(["dist/ca.pem"]);
+  expect(await namesWith(`files = ["${secret}"]`)).toEqual(["dist/ca.pem", secret]);
+});
+
+test("a release without a sandbox is not replaced while it has data beside its code", async () => {
+  await using place = new TestHome();
+  const opened = await pack(write(place, { "cell.toml": PROGRAM, "app.py": "" }));
+  await unshareFiles(opened);
+  writeFileSync(join(serviceFiles(opened).folder, "server.log"), "");
+  assertNothingBesideCode(opened.sha256);
+  writeFileSync(join(serviceFiles(opened).folder, "orders.json"), "");
+  expect(() => assertNothingBesideCode(opened.sha256)).toThrow("has written orders.json beside its code");
+});
+
+test("a database that a release brings must not have the name of other data", async () => {
+  await using place = new TestHome();
+  const first = await pack(write(place, { "cell.toml": PROGRAM, "app.py": 'connect("app.db")' }));
+  const { manifest } = await pack(write(place, { "app.db": "shipped" }));
+  const data = dataDirectory("web");
+  expect(() => assertDatabasesArrive(first.manifest, manifest)).toThrow("the node has another app.db");
+  assertDatabasesArrive(first.manifest, manifest, data);
+  writeFileSync(join(data, "app.db"), "written");
+  expect(() => assertDatabasesArrive(first.manifest, manifest, data)).toThrow("the node has another app.db");
+  assertDatabasesArrive(manifest, manifest, data);
 });
 
 test("the command's own file is packed although git ignores it, and a missing one is refused", async () => {

@@ -9,7 +9,7 @@ import { beforeReleaseFiles } from "./before_release_files.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { databaseWarnings, type DataPaths, dataPaths } from "./data_paths.ts";
 import { DeclaredPaths, SEEDS_FOLDER } from "./declared_paths.ts";
-import { consistentCopy, isJournal } from "./database_files.ts";
+import { consistentCopy, isJournal, readOnlyContent } from "./database_files.ts";
 import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } from "./folder_files.ts";
 import { addProductionPackages } from "./production_packages.ts";
@@ -39,7 +39,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   const ofCommand = commandPaths(folder, command ?? []);
   const outputs = command === undefined ? [] : outputFolders(folder, config, ofCommand);
   const built = outputs.map((output) => listFolder(output, (path) => isExcluded(path) || LOGIN_FILE.test(path)));
-  const served = http?.static === undefined ? NO_FILES : listStaticFolder(folder, http.static);
+  const served = http?.static === undefined ? NO_FILES : listStaticFolder(folder, http.static, config);
   if (command === undefined && served.files.length === 0) {
     throw new CellError("INVALID_ARGUMENT", `[cell.http] static: ${join(folder, http!.static!)} has no files to serve`);
   }
@@ -78,7 +78,9 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
       ? join(SEEDS_FOLDER, relative(folder, path))
       : layout.nameOf(path)!;
   const contents = new Map(
-    [...content.files].sort().map((file) => [file, seeded.includes(file) ? consistentCopy(file) : sourceFile(file)]),
+    [...content.files].sort().map((
+      file,
+    ) => [file, seeded.includes(file) ? consistentCopy(file) : readOnlyContent(file)]),
   );
   const platforms = program === undefined ? [] : platformsOf(nativeExcerpt(sourceFile(program)));
   const inner = [...content.files, ...content.links.keys()].filter((path) =>

@@ -5,7 +5,7 @@ import { CONFIG_FILE, missingPasswordAdvice, programSettings, type ServiceConfig
 import { foldersOf, usualMode } from "../format/mod.ts";
 import { leftOutWarnings } from "./left_out_files.ts";
 import type { PackedCode } from "./packed_code.ts";
-import { sourceFile } from "../store/mod.ts";
+import { readOnlyContent } from "./database_files.ts";
 import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { listStaticFolder } from "./folder_files.ts";
 import { addLinks, addNpmPackages, configuredFiles, listOwnFiles } from "./pack_folder.ts";
@@ -32,7 +32,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
   const ignored: string[] = [];
   const listings = folders.map((path) => listOwnFiles(path, isExcluded, ignored));
   if (http?.static !== undefined) {
-    listings.push(listStaticFolder(folder, http.static));
+    listings.push(listStaticFolder(folder, http.static, config));
     content.follow(join(folder, http.static));
   }
   for (const file of [...files, ...listings.flatMap(({ files }) => files), ...configuredFiles(folder, patterns)]) {
@@ -56,7 +56,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
   const nameOf = (path: string): string => layout.nameOf(path)!;
   const paths = [...content.files].sort();
-  const packed = new Map(paths.map((path) => [nameOf(path), sourceFile(path)]));
+  const packed = new Map(paths.map((path) => [nameOf(path), readOnlyContent(path)]));
   const bytes = packed.values().reduce((sum, { length }) => sum + length, 0);
   return {
     files: packed,

@@ -89,7 +89,7 @@ test("no pattern and no link reaches out of the project, and what is excluded or
   place.write("other/key.pem", "");
   link(place, "p/views/up", "other");
   mkdirSync(join(place.folder, "p/uploads"));
-  const { names, warnings } = await pack(place, {
+  const files = {
     ...BESIDE,
     "count.txt": "",
     "a.ts": `${PATH} import { writeFileSync } from "node:fs";
@@ -97,16 +97,17 @@ test("no pattern and no link reaches out of the project, and what is excluded or
       join(__dirname, "views");
       const count = join(__dirname, "count.txt"); writeFileSync(count, "");
       join(__dirname, "uploads");`,
-  });
+  };
+  await expect(pack(place, files)).rejects.toThrow(/a\.ts:3: .*views\/up\/key\.pem, where a link leads out/);
+  const { names, warnings } = await pack(place, { "cell.toml": '[cell]\nexclude = ["views/up"]' });
   expect(names).toEqual(["a.ts", "views/a.html", "views/mail/b.html"]);
   expect(warnings).toEqual([
     expect.stringMatching(/a\.ts:2: the path .* only known when it runs/),
     expect.stringMatching(/a\.ts:2: the path .* only known when it runs/),
-    expect.stringMatching(/a\.ts:3: .*views\/up\/key\.pem is left out/),
     expect.stringMatching(/a\.ts:4: this writes beside the source/),
     expect.stringMatching(/a\.ts:5: the empty folder .*uploads is not packed/),
   ]);
-  expect((await pack(place, { "cell.toml": '[cell]\nfiles = ["!views/mail"]' })).names).toEqual([
+  expect((await pack(place, { "cell.toml": '[cell]\nfiles = ["!views/mail", "!views/up"]' })).names).toEqual([
     "a.ts",
     "views/a.html",
   ]);

@@ -17,7 +17,7 @@ import {
 } from "../store/mod.ts";
 import type { CodeRequest, PackedCode } from "./packed_code.ts";
 import type { TrialImport } from "../npm_trial/mod.ts";
-import { consistentCopy, isDatabase } from "./database_files.ts";
+import { consistentCopy, isDatabase, readOnlyContent } from "./database_files.ts";
 import { SEEDS_FOLDER } from "./declared_paths.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
@@ -71,9 +71,10 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   };
   return {
     files: new Map(
-      [...contents].map((
-        [file, content],
-      ) => [nameOf(file), declared.has(file) && isDatabase(file) ? consistentCopy(file) : content]),
+      contents.keys().map((file) => [
+        nameOf(file),
+        declared.has(file) && isDatabase(file) ? consistentCopy(file) : readOnlyContent(file),
+      ]),
     ),
     services: [...needed.services],
     warnings: [...needed.warnings, ...declared.staticWarnings(programSettings(request.config).http?.static)],

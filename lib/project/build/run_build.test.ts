@@ -62,9 +62,7 @@ test.if(process.geteuid!() === 0)("the build of another user does not run", asyn
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": '[cell]\nbuild = ["false"]' });
   for (const path of [folder, join(folder, "cell.toml")]) chownSync(path, 65534, 65534);
-  const lines: string[] = [];
-  await runBuild(folder, (line) => lines.push(line));
-  expect(lines).toEqual([expect.stringContaining("does not run")]);
+  expect(() => readBuild(folder, SILENT)).toThrow("does not run");
 });
 
 test("the build gets the variables that bundlers put into pages, and no others of [cell.env]", async () => {

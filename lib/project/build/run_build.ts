@@ -67,8 +67,8 @@ export function buildVariables(env: Readonly<Record<string, string>> = {}): Reco
 }
 
 /**
- * Reads the build of a file or folder. Undefined if it has none, or, with a warning, if another user owns the folder or
- * its `cell.toml`.
+ * Reads the build of a file or folder. Undefined if it has none. Throws FAILED_PRECONDITION if another user owns the
+ * folder or its `cell.toml`: that user's commands must not run, and without them an outdated output would be used.
  */
 export function readBuild(fileOrFolder: string, { tell }: BuildOutput, stage?: BuildStage): Build | undefined {
   const identity = serviceIdentity(fileOrFolder, "unnamed", stage);
@@ -81,7 +81,11 @@ export function readBuild(fileOrFolder: string, { tell }: BuildOutput, stage?: B
     const { uid } = statSync(path);
     if (uid === ROOT || uid === process.geteuid?.()) continue;
     const text = commands.map((command) => command.join(" ")).join(" && ");
-    return void tell(`warning: ${path} belongs to ${describeUser(uid)}, so its [cell] build does not run: ${text}`);
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${path} belongs to ${describeUser(uid)}, so its [cell] build does not run: ${text}. ` +
+        "Run cell as that user, or work in a copy of your own",
+    );
   }
   const names = placeholdersIn(commands);
   if (!isList && names.length > 0) {
