@@ -3,12 +3,15 @@ import { CellError, didYouMean, GrowableBuffer, toCellError } from "../../lib/ba
 import type { RemoteCallOptions } from "../../lib/rpc/routing/mod.ts";
 import { type Codec, compileMethod, type MethodCodec, type Schema } from "../../lib/schema/mod.ts";
 import { assertCalledName, findPinnedSchema } from "../../lib/service/mod.ts";
+import { UsedNames } from "./misspelt_mock.ts";
 import { withContext } from "./mock_call_context.ts";
 
 type Handlers = { readonly [method: string]: ((...args: never[]) => unknown) | undefined };
 
 /** By service; the last one answers. */
 const mocks = new Map<string, MockedService[]>();
+/** The services that this process has imported or connected to. */
+export const usedServices: UsedNames = new UsedNames(mocks);
 /** Where `.cell/types` is looked for from. */
 let project: string | undefined;
 

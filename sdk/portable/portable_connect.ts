@@ -2,7 +2,7 @@ import type { ClientOf, ConnectOptions } from "cell";
 import { notStartedError } from "../../lib/base/mod.ts";
 import { openPortably } from "../../lib/service/mod.ts";
 import { type Callee, clientOf } from "../dynamic_client.ts";
-import { mockOf } from "./mock.ts";
+import { mockOf, usedServices } from "./mock.ts";
 
 /** Connects to a service by name, or to its mock. Throws NOT_FOUND, with near names, when nobody serves it. */
 export async function connect<Service = unknown>(
@@ -11,7 +11,10 @@ export async function connect<Service = unknown>(
 ): Promise<ClientOf<Service>> {
   const remote = openPortably(name, options);
   try {
-    if (mockOf(name) === undefined) await remote.connect();
+    if (mockOf(name) === undefined) {
+      usedServices.assertNotMisspelt(name, `connecting to ${name}`);
+      await remote.connect();
+    }
   } catch (error) {
     await remote.close();
     throw error;
@@ -21,10 +24,15 @@ export async function connect<Service = unknown>(
 
 /** A service that gives each call to the mock of that moment, if there is one. */
 export function mockable(service: string, remote: Callee): Callee {
-  const target = () => mockOf(service) ?? remote;
+  usedServices.add(service);
+  const target = () => {
+    const mocked = mockOf(service);
+    if (mocked === undefined) usedServices.assertNotMisspelt(service, `calling ${service}`);
+    return mocked ?? remote;
+  };
   return {
     service,
-    call: (method, args, options) => target().call(method, args, options),
+    call: async (method, args, options) => await target().call(method, args, options),
     stream: (method, args, options) => target().stream(method, args, options),
     isStream: (method) => target().isStream(method),
     schema: () => target().schema(),

@@ -2,15 +2,18 @@ import type { Publisher } from "cell";
 import type { EventMock } from "cell/test";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { assertEventName, EventPublisher, newEventId, openPortably, PUBLISHING } from "../../lib/service/mod.ts";
+import { UsedNames } from "./misspelt_mock.ts";
 import { whenDue } from "./mock_clock.ts";
 import { publisherOf } from "../event_publisher.ts";
 
 /** By event, the lists of its mocks; the last one takes it. */
 const mocks = new Map<string, unknown[][]>();
+const usedEvents = new UsedNames(mocks);
 let publisher: EventPublisher | undefined;
 
 /** Declares an event. Its type is not known here, so values are checked against the types that the cluster knows. */
 export function event<T = unknown>(name: string): Publisher<T> {
+  usedEvents.add(name);
   return publisherOf(name, async (value, delay) => {
     const mocked = mocks.get(name)?.at(-1);
     if (mocked !== undefined) {
@@ -20,6 +23,7 @@ export function event<T = unknown>(name: string): Publisher<T> {
       else whenDue({ atMs: delay.dueAtMs, key: delay.key === null ? undefined : `${name} ${delay.key}`, action });
       return { id: newEventId(), handlers: [] };
     }
+    usedEvents.assertNotMisspelt(name, `publishing ${name}`);
     publisher ??= new EventPublisher(openPortably(NUCLEUS, PUBLISHING));
     return await publisher.publish(name, value, delay);
   });
