@@ -2,7 +2,8 @@ import type ts from "typescript";
 import { isFromLibrary, nameNode, ownNode, type ReadContext } from "../read_context.ts";
 import type { Place } from "../place.ts";
 import type { MethodSource } from "./method_source.ts";
-import { isCallableObject } from "./excluded_exports.ts";
+import { isCallableObject, isInternal } from "./excluded_exports.ts";
+import { isHandler } from "./method_options.ts";
 import { isPublisher } from "./sdk_calls.ts";
 
 /** Returns the public methods of the default-exported class. Reports a problem if the class cannot be instantiated. */
@@ -31,6 +32,7 @@ export function membersOfDefaultClass(
   return checker.getPropertiesOfType(instance).flatMap((member): MethodSource[] => {
     const memberDeclaration = member.valueDeclaration;
     if (memberDeclaration === undefined || !isPublicMember(context, member, memberDeclaration)) return [];
+    if (isInternal(context, ownNode(context, memberDeclaration)) && !isHandler(context, memberDeclaration)) return [];
     const type = checker.getTypeOfSymbol(member);
     if (type.getCallSignatures().length === 0 || isPublisher(type) || isCallableObject(context, type)) return [];
     return [{

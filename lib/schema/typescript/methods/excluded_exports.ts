@@ -20,7 +20,7 @@ export function isInternal({ compiler }: ReadContext, declaration: ts.Node | und
   return [declaration, ...(isPart ? [declaration.parent.parent] : [])].some((node) => {
     const doc = docOf(compiler, node);
     return doc !== undefined &&
-      (doc.tags.some(({ name }) => name === "internal") || /@internal\b/.test(doc.description));
+      (doc.tags.some(({ name }) => name === "internal") || /(?<!\S)@internal\b/.test(doc.description));
   });
 }
 

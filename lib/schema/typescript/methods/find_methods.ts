@@ -3,6 +3,7 @@ import { adviceFor } from "../convert/any_type.ts";
 import { nameNode, ownNode, type ReadContext } from "../read_context.ts";
 import type { Place } from "../place.ts";
 import { membersOfDefaultClass } from "./default_class.ts";
+import { isHandler } from "./method_options.ts";
 import { addMethod } from "./method_names.ts";
 import { isCallableObject, isInternal } from "./excluded_exports.ts";
 import { isPublisher } from "./sdk_calls.ts";
@@ -50,11 +51,10 @@ export function findMethods(context: ReadContext): ServiceSource {
       depth: 0,
     };
     const method: MethodSource = { name, origin: { export: exported.name }, type, declaration, place };
-    // `@internal` only silences diagnostics for exports that are not methods. A function with the tag is still a
-    // method.
     const isMarked = isInternal(context, exporting) || isInternal(context, ownNode(context, declaration));
+    // A marked handler stays, because its events would otherwise stop in silence.
+    if (isMarked && !isHandler(context, declaration)) continue;
     if (type.flags & compiler.TypeFlags.Any) {
-      if (isMarked) continue;
       context.problems.hasUnknownType = true;
       const module = moduleOf(context, exporting);
       context.problems.add(
@@ -67,7 +67,7 @@ export function findMethods(context: ReadContext): ServiceSource {
       );
     } else if (type.getCallSignatures().length === 0 || isPublisher(type)) continue;
     else if (!isCallableObject(context, type)) addMethod(context, found.methods, method, symbol);
-    else if (!isMarked) context.problems.warn(place, NO_METHOD);
+    else context.problems.warn(place, NO_METHOD);
   }
   return found;
 }

@@ -85,8 +85,8 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
  * options object before it is used.
  */
 function problemsOf(values: WrittenOptions): OptionProblem[] {
-  const isHandler = Object.keys(values).some(isHandlerOption);
-  const problems = optionProblems(values).filter(({ option }) => isHandler || !PLAIN_OPTIONS.includes(option));
+  const handles = Object.keys(values).some(isHandlerOption);
+  const problems = optionProblems(values).filter(({ option }) => handles || !PLAIN_OPTIONS.includes(option));
   return problems.length > 0 ? problems : combinationProblems(values);
 }
 
@@ -121,6 +121,14 @@ function fieldsOf(context: ReadContext, call: ts.CallExpression): Map<string, Co
   const options = decoratorOptions(name as DecoratorName, args);
   if (typeof options === "string") return options;
   return new Map(Object.entries(options).map(([option, value]) => [option, { value, node: call }]));
+}
+
+/** Whether a function handles an event or runs on a schedule. It reports nothing about the options. */
+export function isHandler(context: ReadContext, declaration: ts.Node | undefined): boolean {
+  return optionCalls(context, declaration).some((call) => {
+    const fields = fieldsOf(context, call);
+    return typeof fields === "string" || fields.has("on") || fields.has("cron");
+  });
 }
 
 /** The decorators of "cell" on a declaration, and the call of `method` that it is initialised with. */
