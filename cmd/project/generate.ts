@@ -44,7 +44,7 @@ export function command(): AnyCommand {
     .option("--max-length <bytes>", `its bound on strings (default: ${DEFAULT_BOUNDS.maxLength})`, parseBound)
     .option("--max-items <count>", `its bound on lists (default: ${DEFAULT_BOUNDS.maxItems})`, parseBound)
     .addOption(new Option("--check", "write nothing; exit with 1 if the file is out of date").conflicts("force"))
-    .option("--force", "replace a file that was not generated")
+    .option("--force", "replace a foreign file, or despite a new clash of names")
     .option("--json", "print { service, language, species, file, code, ... }")
     .action(async (reference, options) => {
       const { check, force } = options;
@@ -67,6 +67,7 @@ export function command(): AnyCommand {
       const named = { ...schema, name: options.name ?? plainName(schema.name, currentStage()) };
       const packageName = options.package ?? (language.hasPackages && file?.packageName);
       const client = generated(named, language, packageName);
+      if (!check && !force) file?.assertNoNewClash(client);
       const allWarnings = [...warnings, ...client.warnings, ...misnamed(client, language, output)];
       warn(allWarnings);
 

@@ -1,4 +1,4 @@
-import type { Schema } from "../schema/mod.ts";
+import { omitLabels, type Schema } from "../schema/mod.ts";
 import { header } from "./generated_file_banner.ts";
 import { type Language, modelOf, type ReleasedVersion } from "./model/mod.ts";
 
@@ -6,6 +6,8 @@ import { type Language, modelOf, type ReleasedVersion } from "./model/mod.ts";
 export interface GeneratedClient {
   readonly text: string;
   readonly warnings: readonly string[];
+  /** The warning of each clash of two names, and the numbered identifier that one of them got. */
+  readonly clashes: ReadonlyMap<string, string>;
   /** The name that the file must have, if its compiler demands one. */
   readonly requiredFileName: string | undefined;
 }
@@ -17,13 +19,19 @@ export function generateClient(
   packageName?: string,
   asVersion?: ReleasedVersion,
 ): GeneratedClient {
-  const model = modelOf(schema, asVersion);
+  // No released version knows the labels of tuples.
+  const model = modelOf(asVersion === undefined ? schema : JSON.parse(JSON.stringify(schema, omitLabels)), asVersion);
   const warnings = new Set<string>();
-  const warn = (message: string): void => void warnings.add(message);
+  const clashes = new Map<string, string>();
+  const warn = (message: string, numbered?: string): void => {
+    warnings.add(message);
+    if (numbered !== undefined) clashes.set(message, numbered);
+  };
   const body = language.generate(model, { warn, asVersion, ...packageName !== undefined && { packageName } });
   return {
     text: header(language.lineComment, schema.name, schema.species, packageName) + body,
     warnings: [...warnings],
+    clashes,
     requiredFileName: language.requiredFileName?.(model),
   };
 }

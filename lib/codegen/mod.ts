@@ -13,6 +13,9 @@
  * **The server checks constraints.** Patterns and lengths have JavaScript's semantics, and six imitations would
  * disagree. A client checks only that a value has the right type.
  *
+ * **A record carries a newer release's fields** back to the service that sent them (`model/carriers.ts`). Each runtime
+ * keeps them where a copy of the record takes them along, and where neither JSON nor a log shows them.
+ *
  * **Schemas are untrusted input.** No name, literal or description can inject code: names pass through
  * `model/identifiers.ts`, and each language quotes its literals and escapes its comments.
  *

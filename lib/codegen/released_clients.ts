@@ -31,6 +31,14 @@ const RUNTIMES: Readonly<Record<ReleasedVersion, Readonly<Record<string, string>
     java: "5a9bb5481759e726427f9b294669f20232ff9a9b4e052e24b2cfe18e438af378",
     c: "637e0ca0c9d8a0c0e72b106034543c23817bdc905ca3a1cdec3e4a6db6ba1bbc",
   },
+  "0.4.0": {
+    python: "e5a706d674a3685afad56979b13fdc0aaf85c9a17332b31e80ed590424c78e2b",
+    go: "f53241c6fd526b286ca22a397a710753b9d530f606447a06bec7156e3d3ebe1e",
+    typescript: "813ce1783f3d93e6165e5480a16abcd021b0ddd6c86ef1d6838b6f66971c3e32",
+    rust: "70d4ffcd39b54144c53d3e3eb4af1daafeae0b0fc2288cbb1c859b729aec50f1",
+    java: "5a9bb5481759e726427f9b294669f20232ff9a9b4e052e24b2cfe18e438af378",
+    c: "637e0ca0c9d8a0c0e72b106034543c23817bdc905ca3a1cdec3e4a6db6ba1bbc",
+  },
 };
 
 /** Whether `text` is the client that a released version of Cell generates for this schema. */

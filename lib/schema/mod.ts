@@ -21,7 +21,7 @@
  *
  * This file exports nothing of the last two: import them through their own `mod.ts`.
  */
-export { type Change, compareMethods, compareSchemas } from "./compatibility/mod.ts";
+export { type Change, compareMethods, compareSchemas, unnoticedMoves } from "./compatibility/mod.ts";
 export { type Codec, compileCodec, compileMethod, type MethodCodec, unknownCodec } from "./codec/mod.ts";
 export { type Decision, nilMeaning, Row, type Test, type UnionPlan, unionPlan } from "./unions/mod.ts";
 export {
@@ -29,6 +29,7 @@ export {
   finishSchema,
   parseMethod,
   parseSchema,
+  positionsOf,
   READER_FORMS,
   type SchemaDraft,
   schemaForEarlier,
@@ -41,6 +42,7 @@ export {
   type MacroAnswer,
   type MacroInput,
   type Method,
+  omitLabels,
   type Param,
   partsOf,
   resolve,

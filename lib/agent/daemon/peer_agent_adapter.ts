@@ -58,7 +58,7 @@ export class PeerAgentAdapter implements LocalNode {
 
   async schemaOf(species: string): Promise<string | undefined> {
     const releases = this.services.supervisor.deployed.all().flatMap((service) => service.releases);
-    const release = releases.find((one) => one.species === species);
+    const release = releases.findLast((one) => one.species === species);
     return release === undefined ? undefined : JSON.stringify(await packageSchema(release.package));
   }
 

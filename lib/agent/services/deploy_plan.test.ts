@@ -150,7 +150,7 @@ test("a canary's share is stored with its release, and neither makes nor marks t
   expect(marks).toEqual({ canary: { share: 0.05, replaces: [1] } });
   const promoted = stored([{ ...release(2, next), env, marks }]);
   expect((await plan(promoted, next)).action).toBe("unchanged");
-  expect((await plan(promoted, OLD)).marks).toEqual({});
+  expect((await planDeploy(promoted, REQUEST, OLD, () => Promise.resolve(TEXT))).marks).toEqual({});
 });
 
 test("a canary is refused where it cannot run beside the release before, or has no share", async () => {
@@ -159,4 +159,16 @@ test("a canary is refused where it cannot run beside the release before, or has 
   await refused(code("b", NUMBER), { canary: 0.1, parallel: true }).toThrow("each species keeps its own callers");
   await refused({ ...code("b", TEXT), swap: "after" }, { canary: 0.1 }).toThrow('swap = "after"');
   await refused(code("b", TEXT), { canary: NaN }).toThrow("expected a share above 0");
+});
+
+test("a release of the same species is refused if its parameters have changed places, but not if they are renamed", async () => {
+  const taking = (...names: string[]): Schema => {
+    const params = names.map((name) => ({ name, type: { kind: "string" } as const }));
+    return finishSchema({ name: "hello", methods: { pay: { params, result: { kind: "string" } } }, types: {} });
+  };
+  const running = code("a", taking("payer", "payee"));
+  const planned = (served: Schema) =>
+    planDeploy(stored([release(1, running)]), REQUEST, code("b", served), () => Promise.resolve(running.schema));
+  await expect(planned(taking("payee", "payer"))).rejects.toThrow("2 changes break its callers. Keep the order");
+  expect((await planned(taking("source", "target"))).action).toBe("swapping");
 });

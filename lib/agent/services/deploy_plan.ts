@@ -1,6 +1,6 @@
 import { CellError, counted } from "../../base/mod.ts";
 import type { Change, Schema } from "../../schema/mod.ts";
-import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
+import { compareServedSchemas, MOVED_NAMES_ADVICE } from "../../service/proxy_protocol/mod.ts";
 import type { DeployAnswer, KeepRequest, Origin, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "../deployed/mod.ts";
 import { type ReleaseMarks, settingsOf, type StoredRelease, type StoredService } from "../state/mod.ts";
@@ -150,7 +150,7 @@ function refuseSameSpecies(service: string, active: readonly StoredRelease[], co
 
 /**
  * Throws if the new schema breaks callers. A new species replaces all active releases, so it is compared with each of
- * them.
+ * them. A species that runs already replaces only its own releases, whose parameters may have other positions.
  */
 async function refuseBreaking(
   service: string,
@@ -158,18 +158,21 @@ async function refuseBreaking(
   code: Code,
   schemaOf: (sha256: string) => Promise<Schema>,
 ): Promise<void> {
-  if (active.some(({ species }) => species === code.species)) return;
-  for (const { number, package: sha256 } of active.toReversed()) {
+  const ofSpecies = active.filter(({ species }) => species === code.species);
+  for (const { number, package: sha256 } of (ofSpecies.length > 0 ? ofSpecies : active).toReversed()) {
+    if (sha256 === code.sha256) continue;
     const changes: Change[] = compareServedSchemas(await schemaOf(sha256), code.schema);
     const breaking = changes.filter(({ compatible }) => !compatible);
     if (breaking.length === 0) continue;
     const count = counted(breaking.length, "change breaks", "changes break");
     const [both, it] = active.length === 1 ? ["both", "it"] : ["all", `all ${active.length} releases`];
+    const advice = ofSpecies.length > 0
+      ? MOVED_NAMES_ADVICE
+      : `Keep ${both} running with --parallel, or replace ${it} nevertheless with --force.`;
     throw new CellError(
       "FAILED_PRECONDITION",
-      `replacing release ${number} of ${service}: ${count} its callers. Keep ${both} running with --parallel, or ` +
-        `replace ${it} nevertheless with --force.`,
-      { data: { changes, release: number } },
+      `replacing release ${number} of ${service}: ${count} its callers. ${advice}`,
+      { data: { changes, release: number, ...ofSpecies.length > 0 && { isSameSpecies: true } } },
     );
   }
 }

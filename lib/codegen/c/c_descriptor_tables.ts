@@ -1,5 +1,5 @@
 import type { Lines, ListShape, MapShape, Outcome, PlaceTest, Shape, UnionShape } from "../model/mod.ts";
-import { kindType, structLayout, variantMembers } from "./c_structs.ts";
+import { CARRIED, kindType, structLayout, variantMembers } from "./c_structs.ts";
 import { block, quoted, stringCode, tokenCode } from "./c_syntax.ts";
 import type { CTypes, Member } from "./c_types.ts";
 
@@ -57,6 +57,7 @@ export class CTables {
           begin(shape.kind.toUpperCase()),
           fields(members.map((member) => this.#member(member, type, shape.kind === "object"))),
           others && `.others = &(const cell__field)${this.#field(others.shape, type, others.name)},`,
+          shape.kind === "object" && shape.isCarrier && `.is_carrier = true, .carried = offsetof(${type}, ${CARRIED}),`,
         ];
       }
       case "union": {

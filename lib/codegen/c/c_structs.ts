@@ -13,6 +13,9 @@ import {
 import { block, documented } from "./c_syntax.ts";
 import { type CTypes, isUnit, listOf, type Member, nullableSlot } from "./c_types.ts";
 
+/** The member that points to a newer release's fields. No property's identifier has two underscores in a row. */
+export const CARRIED = "cell__carried";
+
 /** The members of a struct for an object, a tuple or a nullable value. */
 export interface StructLayout {
   readonly members: readonly Member[];
@@ -112,6 +115,10 @@ function structBody(shape: Shape, types: CTypes): Lines {
       return [
         members.map((member) => memberCode(member, types)),
         others && `${types.type(others.shape)} ${others.name};`,
+        shape.kind === "object" && shape.isCarrier && [
+          "/** Takes the fields of a newer release back to the service, until its result is freed. NULL in a new value. */",
+          `const void *${CARRIED};`,
+        ],
       ];
     }
     default:

@@ -1,4 +1,5 @@
 import call from "./runtime/call.go" with { type: "text" };
+import carried from "./runtime/carried.go" with { type: "text" };
 import channel from "./runtime/channel.go" with { type: "text" };
 import collections from "./runtime/collections.go" with { type: "text" };
 import connection from "./runtime/connection.go" with { type: "text" };
@@ -41,7 +42,7 @@ const FILES = [
     outbox,
     frames,
   ],
-  ...[refusal, writer, token, reader, collections, structs, literals, unions, unknown, json],
+  ...[refusal, writer, token, reader, collections, structs, carried, literals, unions, unknown, json],
 ];
 
 const PREAMBLE = /^package runtime\n\n(?:import (?:\([^)]*\)|"[^"]*")\n\n)?/;

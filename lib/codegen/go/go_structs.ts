@@ -31,8 +31,16 @@ export function structType(
     const rest = container + spell(others.shape, names).type;
     rows.push({ comment: comment(`${others.field} holds all ${what}.`), name: others.field, rest });
   }
+  if (isCarrier(struct)) {
+    const about = "carried takes the fields of a newer release back to the service. A copy of the struct keeps them.";
+    rows.push({ comment: comment(about), name: "carried", rest: "carriedFields" });
+  }
   const head = `type ${names.of(struct)} struct`;
   return [comment(struct.doc), rows.length === 0 ? `${head}{}` : block(head, aligned(rows))];
+}
+
+function isCarrier(struct: Struct): boolean {
+  return struct.kind === "object" && struct.isCarrier === true;
 }
 
 /** Returns the `omitzero` tag for a `Maybe` field. Without it, JSON would turn an absent value into null. */
@@ -54,7 +62,9 @@ export function structCodec(struct: Struct, names: GoNames): Lines[] {
       struct.kind === "object" ? objectWriter(struct, names) : tupleWriter(struct, names),
     ),
     block(`func ${names.internal("decode", struct)}(r *reader) (v ${names.of(struct)})`, [
-      block(`r.${struct.kind}(${layout}, func(index int)`, fieldReaders(struct, names), "})"),
+      isCarrier(struct)
+        ? block(`v.carried = r.carry(r.object(${layout}, func(index int)`, fieldReaders(struct, names), "}))")
+        : block(`r.${struct.kind}(${layout}, func(index int)`, fieldReaders(struct, names), "})"),
       "return v",
     ]),
   ];
@@ -75,6 +85,7 @@ function objectWriter(object: ObjectShape, names: GoNames): Lines {
     }),
     object.index &&
     `writeExtra(&object, ${names.internal("layout", object)}, v.Extra, ${spell(object.index, names).write})`,
+    object.isCarrier && "writeCarried(&object, v.carried)",
     "object.endMap()",
   ];
 }

@@ -54,9 +54,11 @@ function generate(
   const hasJson = asVersion !== "0.1.0";
   const names = new GoNames(model, warn, RUNTIME_NAMES.filter((name) => hasJson || !JSON_NAMES.includes(name)));
   const declared = model.declarations.map((declaration) => declarationOf(declaration, names));
+  // No released runtime carries the fields of a newer release.
+  const imports = RUNTIME_IMPORTS.filter((name) => asVersion === undefined || name !== '"unique"');
   const sections: Lines[] = [
     [comment(`Package ${packageName} is a client of the service ${model.name}.`, model.doc), `package ${packageName}`],
-    ["import (", indented("\t", RUNTIME_IMPORTS), ")"],
+    ["import (", indented("\t", imports), ")"],
     ...clientType(model, names),
     ...declared.flatMap(({ types }) => types),
     "// ---- How the types and methods of this service travel ----",

@@ -50,6 +50,7 @@ export function recordType(
     warn(`${jsonText(struct.name)} has more parts than a Java record can have: ${name} holds them without types`);
     components = componentsOf(struct, fields = [], UNKNOWN, names);
   }
+  const isCarrier = struct.kind === "object" && struct.isCarrier === true;
   const head = `public record ${name}${parenthesized(components.map(({ type, name }) => `${type} ${name}`))}`;
   const unused = components.values();
   const withComponent = ({ field, name: accessor }: Component): string => `.with(${field}, ${name}::${accessor})`;
@@ -62,7 +63,7 @@ export function recordType(
     name,
     declaration: [
       javadoc(struct.doc, components),
-      block(head + implementing(names.unionsOf(struct)), conveniences(name, components)),
+      block(head + implementing(names.unionsOf(struct)), conveniences(name, components, isCarrier)),
     ],
     codec: [
       `return new WireStruct<${name}>${
@@ -72,7 +73,7 @@ export function recordType(
         "    ",
         steps,
         [...unused].map(withComponent),
-        struct.kind === "object" ? ".asObject();" : ".asTuple();",
+        isCarrier ? ".asCarrier();" : struct.kind === "object" ? ".asObject();" : ".asTuple();",
       ),
     ],
   };
@@ -120,27 +121,30 @@ function withFixed({ name, shape }: Slot, names: JavaNames): string {
   return `.with(WireField.fixed(${quoted(name)}, ${spell(shape, names).codec}, ${only}))`;
 }
 
-/** A constructor of the required components alone, and a method to set each of the others. */
-function conveniences(record: string, components: readonly Component[]): Lines {
+/**
+ * A constructor of the required components alone, and a method to set each of the others. A carrier has such a method
+ * for every component, since only these methods keep the fields of a newer release.
+ */
+function conveniences(record: string, components: readonly Component[], isCarrier: boolean): Lines {
   const { optional = [], required = [] } = Object.groupBy(
     components,
     ({ absent }) => absent === undefined ? "required" : "optional",
   );
-  if (optional.length === 0) return [];
-  const all = components.map(({ name }) => name).join(", ");
+  if (optional.length === 0 && !isCarrier) return [];
+  const copy = `new ${record}(${components.map(({ name }) => name).join(", ")})`;
   return spaced(
-    [
+    optional.length > 0 && [
       "/** Leaves out all that is optional. */",
       block(
         `public ${record}${parenthesized(required.map(({ type, name }) => `${type} ${name}`))}`,
         `this(${components.map(({ name, absent }) => absent ?? name).join(", ")});`,
       ),
     ],
-    ...optional.map(({ type, name }) => [
+    ...(isCarrier ? components : optional).map(({ type, name }) => [
       `/** Returns a copy with another {@code ${name}}. */`,
       block(
         `public ${record} with${name.replace(/^[a-z]/, (first) => first.toUpperCase())}(${type} ${name})`,
-        `return new ${record}(${all});`,
+        isCarrier ? `return WireCarried.copied(this, ${copy});` : `return ${copy};`,
       ),
     ]),
   );

@@ -15,6 +15,7 @@ import cellStream from "./runtime/CellStream.java" with { type: "text" };
 import cellThreads from "./runtime/CellThreads.java" with { type: "text" };
 import cellUpload from "./runtime/CellUpload.java" with { type: "text" };
 import maybe from "./runtime/Maybe.java" with { type: "text" };
+import wireCarried from "./runtime/WireCarried.java" with { type: "text" };
 import wireCodec from "./runtime/WireCodec.java" with { type: "text" };
 import wireCodecs from "./runtime/WireCodecs.java" with { type: "text" };
 import wireField from "./runtime/WireField.java" with { type: "text" };
@@ -37,7 +38,7 @@ const FILES = [
   ...[cellChannel, cellSignature, cellMethod, cellCall, cellRetries, cellUpload],
   ...[cellLocator, cellRunDirectory, cellHandshake, cellConnection],
   ...[cellSocket, cellFrame, cellThreads],
-  ...[wireCodec, wireCodecs, wireLiterals, wireField, wireStruct, wireUnion, wirePartFinder],
+  ...[wireCodec, wireCodecs, wireLiterals, wireField, wireStruct, wireCarried, wireUnion, wirePartFinder],
   ...[wireUnknown, wireTrail, wireWriter, wireReader, wireToken, wireRow],
 ];
 

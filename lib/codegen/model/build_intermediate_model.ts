@@ -1,4 +1,5 @@
-import type { MacroInput, Method, Schema, Type } from "../../schema/mod.ts";
+import { type MacroInput, type Method, omitLabels, positionsOf, type Schema, type Type } from "../../schema/mod.ts";
+import { carriersOf } from "./carriers.ts";
 import { docOf } from "./doc_comments.ts";
 import type { Model, Operation, Parameter, TypeModel } from "./intermediate_model.ts";
 import type { ReleasedVersion } from "./language.ts";
@@ -12,9 +13,15 @@ export function modelOf(schema: Schema, asVersion?: ReleasedVersion, constraints
   const methods = Object.keys(schema.methods).sort()
     .map((name, index) => operationOf(name, index, schema.methods[name]!, table));
   const declared = declarationsOf(table);
+  if (asVersion === undefined) {
+    for (const carrier of carriersOf(methods)) {
+      Object.assign(carrier, { isCarrier: true });
+    }
+  }
   return {
     name: schema.name,
     species: schema.species,
+    positions: asVersion === undefined ? positionsOf(schema) : undefined,
     doc: docOf(schema),
     methods,
     shapes: table.shapes,
@@ -48,7 +55,7 @@ function declarationsOf(table: ShapeTable): Pick<Model, "declarations" | "buildO
  * differently.
  */
 function comparable(type: Type): string {
-  return JSON.stringify(type.kind === "union" ? type.members.map(comparable).sort() : type);
+  return JSON.stringify(type.kind === "union" ? type.members.map(comparable).sort() : type, omitLabels);
 }
 
 function operationOf(name: string, index: number, method: Method, table: ShapeTable): Operation {

@@ -112,7 +112,10 @@ export class Scope {
   readonly #owners = new Map<string, string>();
 
   /** `reserved` are the language's keywords and the names that the runtime or the client uses in this scope. */
-  constructor(private readonly reserved: ReadonlySet<string>, private readonly warn: (message: string) => void) {}
+  constructor(
+    private readonly reserved: ReadonlySet<string>,
+    private readonly warn: (message: string, numbered: string) => void,
+  ) {}
 
   /**
    * Allocates a unique identifier: `wanted`, with the suffix `_` if it is reserved, or with `_2`, `_3` and a warning if
@@ -128,6 +131,7 @@ export class Scope {
     if (identifier !== first) {
       this.warn(
         `${jsonText(original)} is called ${identifier}, since ${first} is ${jsonText(this.#owners.get(first)!)}`,
+        identifier,
       );
     }
     this.#owners.set(identifier, original);

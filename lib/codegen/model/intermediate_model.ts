@@ -8,6 +8,11 @@ export interface Model {
   /** The service's name, such as `my-service`. */
   readonly name: string;
   readonly species: string;
+  /**
+   * The fingerprint of the names of parameters and the labels of tuples. A client negotiates with a server of its own
+   * species that has another one. Undefined in the client of a released version, which neither checks nor carries.
+   */
+  readonly positions: string | undefined;
   readonly doc: Doc;
   /** The methods, in the order of their wire indexes. */
   readonly methods: readonly Operation[];
@@ -155,6 +160,11 @@ export interface ObjectShape extends Named {
   readonly fields: readonly Slot[];
   /** The shape of undeclared properties. If absent, a decoder skips them. */
   readonly index?: Shape;
+  /**
+   * Whether a value may come in a result and go back in an argument. It then carries the undeclared properties, which a
+   * newer release has added, back to the service that sent them.
+   */
+  readonly isCarrier?: true;
 }
 
 /** A tuple. Absent elements are omitted at the end, and encoded as nil elsewhere. */

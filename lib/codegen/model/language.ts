@@ -28,7 +28,7 @@ export interface Language {
 }
 
 /** A released version of Cell that generates clients. */
-export type ReleasedVersion = "0.1.0" | "0.2.0" | "0.3.0";
+export type ReleasedVersion = "0.1.0" | "0.2.0" | "0.3.0" | "0.4.0";
 
 /** The options of `Language.generate`. */
 export interface LanguageOptions {
@@ -36,6 +36,6 @@ export interface LanguageOptions {
   readonly packageName?: string;
   /** Writes everything but the runtime as this version of Cell did. @default this version */
   readonly asVersion?: ReleasedVersion | undefined;
-  /** Reports a warning, such as that a clashing name was numbered. */
-  readonly warn: (message: string) => void;
+  /** Reports a warning, such as that a clashing name got the identifier `numbered`. */
+  readonly warn: (message: string, numbered?: string) => void;
 }

@@ -76,7 +76,12 @@ function generate(model: Model, { warn, asVersion }: LanguageOptions): string {
   const tables = lines(
     codecs(model),
     model.methods.map((method) => methodStatement(method, types.annotation(method.result))),
-    listed("_SCHEMA = (", [literal(model.name), literal(model.species), hexString(model.negotiationTail)], ")"),
+    listed("_SCHEMA = (", [
+      literal(model.name),
+      literal(model.species),
+      hexString(model.negotiationTail),
+      ...model.positions === undefined ? [] : [literal(model.positions)],
+    ], ")"),
   );
   return `${[head, RUNTIME, ...declarations, tables, client(false), client(true)].join("\n\n\n")}\n`;
 }

@@ -1,5 +1,6 @@
 import asynchronous from "./runtime/asynchronous.py" with { type: "text" };
 import blocking from "./runtime/blocking.py" with { type: "text" };
+import carried from "./runtime/carried.py" with { type: "text" };
 import channel from "./runtime/channel.py" with { type: "text" };
 import client from "./runtime/client.py" with { type: "text" };
 import connection from "./runtime/connection.py" with { type: "text" };
@@ -15,7 +16,7 @@ import unpacking from "./runtime/unpacking.py" with { type: "text" };
 
 /** The runtime's files, each after the files that it imports. */
 const FILES = [
-  ...[errors, packing, unpacking, scalars, containers, unions, methods],
+  ...[errors, packing, unpacking, carried, scalars, containers, unions, methods],
   ...[frames, connection, sockets, channel, client, blocking, asynchronous],
 ];
 

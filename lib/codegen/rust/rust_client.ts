@@ -40,6 +40,7 @@ export function rustMethodNames(model: Model, types: RustTypes): string[] {
 export function clientCode(model: Model, types: RustTypes): string {
   const { clientName } = types;
   const names = rustMethodNames(model, types);
+  const pack = model.positions === undefined ? "rt::Arguments::new" : "self.client.arguments";
   const about = `A client of the service \`${model.name}\`. Its clones share one connection, and so may threads.`;
   return lines(
     documented({ ...model.doc, lines: [about, ...model.doc.lines.length > 0 ? ["", ...model.doc.lines] : []] }),
@@ -48,14 +49,14 @@ export function clientCode(model: Model, types: RustTypes): string {
     "",
     block(`impl ${clientName}`, [
       OWN_METHODS,
-      model.methods.map((method) => ["", methodCode(method, names[method.index]!, types)]),
+      model.methods.map((method) => ["", methodCode(method, names[method.index]!, types, pack)]),
     ]),
     "",
     block(`impl Default for ${clientName}`, block("fn default() -> Self", "Self::new()")),
   );
 }
 
-function methodCode(method: Operation, name: string, types: RustTypes): Lines {
+function methodCode(method: Operation, name: string, types: RustTypes, pack: string): Lines {
   const { params, doc, result } = method;
   const names = types.snakeNames(params, types.constructors);
   const declared = params.map((param, index) => `, ${names[index]}: ${parameterType(param, types)}`).join("");
@@ -71,7 +72,7 @@ function methodCode(method: Operation, name: string, types: RustTypes): Lines {
     block(
       `pub fn ${name}(&self${declared}) -> ${answer}<${types.type(result)}>`,
       block(
-        `self.client.${verb}::<${types.codec(result)}>(&METHODS[${method.index}], rt::Arguments::new(|_args|`,
+        `self.client.${verb}::<${types.codec(result)}>(&METHODS[${method.index}], ${pack}(|_args|`,
         [params.map((param, index) => `_args.${argumentCode(param, names[index]!, types)}?;`), "Ok(())"],
         `})${items})`,
       ),
@@ -105,7 +106,7 @@ function argumentCode({ shape, form, isOptional }: Parameter, name: string, type
 }
 
 /** Generates the tables that describe the service and its methods to the runtime. */
-export function serviceTables({ name, species, methods, negotiationTail }: Model): string {
+export function serviceTables({ name, species, positions, methods, negotiationTail }: Model): string {
   const rows = methods.map((method) =>
     block("rt::Method", [
       `name: ${quoted(method.name)},`,
@@ -120,6 +121,7 @@ export function serviceTables({ name, species, methods, negotiationTail }: Model
     block("static SERVICE: rt::Service = rt::Service", [
       `name: ${quoted(name)},`,
       `species: ${quoted(species)},`,
+      positions !== undefined && `positions: ${quoted(positions)},`,
       `types: ${byteString(negotiationTail)},`,
     ], "};"),
     "",

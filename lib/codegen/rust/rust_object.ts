@@ -10,9 +10,12 @@ function fixedValue({ shape, isOptional }: Slot): Literal | null | undefined {
   return isOptional ? undefined : shape.kind === "constant" ? shape.value : shape.kind === "nil" ? null : undefined;
 }
 
+/** The field that carries a newer release's fields. No property's identifier begins with an underscore. */
+const CARRIED = "_carried";
+
 /** The code for an object, as a struct or as a variant of an enum. Its properties are bound to `p0`, `p1` and so on. */
 export class RustObject {
-  /** The fields, with the variable that each is bound to. `slot` is undefined for the index signature. */
+  /** The fields, with the variable that each is bound to. `slot` is undefined for the undeclared properties. */
   readonly #fields: { name: string; variable: string; slot: Slot | undefined }[];
 
   constructor(private readonly shape: ObjectShape, private readonly types: RustTypes) {
@@ -21,6 +24,7 @@ export class RustObject {
     const names = types.snakeNames(kept.map(({ slot }) => slot), shape.index === undefined ? [] : ["others"]);
     this.#fields = kept.map((field, index) => ({ ...field, name: names[index]! }));
     if (shape.index !== undefined) this.#fields.push({ name: "others", variable: "others", slot: undefined });
+    if (shape.isCarrier) this.#fields.push({ name: CARRIED, variable: CARRIED, slot: undefined });
   }
 
   get isEmpty(): boolean {
@@ -30,7 +34,12 @@ export class RustObject {
   /** The declarations of the fields. */
   fields(visibility: "pub " | ""): Lines {
     return this.#fields.map(({ name, slot }) =>
-      slot === undefined
+      name === CARRIED
+        ? [
+          "/// Takes the fields of a newer release back to the service. `Default::default()` in a new value.",
+          `${visibility}${name}: rt::Carried,`,
+        ]
+        : slot === undefined
         ? [
           "/// All further properties.",
           `${visibility}${name}: BTreeMap<String, ${this.types.type(this.shape.index!)}>,`,
@@ -59,12 +68,13 @@ export class RustObject {
       const declared = fields.map(({ name }) => quoted(name)).join(", ");
       statements.push(`object.others::<${this.types.codec(index)}>(&[${declared}], others)?;`);
     }
+    if (this.shape.isCarrier) statements.push(`object.carried(${CARRIED});`);
     return block("rt::Properties::write(w, |object|", [statements, "Ok(())"], "})");
   }
 
   /** The body of a function that reads the object. */
   read(path: string): string {
-    const { fields, index, text } = this.shape;
+    const { fields, index, text, isCarrier } = this.shape;
     const required = (slot: Slot, variable: string): string =>
       `rt::required(${variable}, ${quoted(slot.name)}, ${quoted(slot.shape.text)})?`;
     const arms = fields.map((slot, at) => {
@@ -74,7 +84,9 @@ export class RustObject {
         : `${literalCode(fixed)}.read(r, ${quoted(slot.shape.text)})`;
       return `${quoted(slot.name)} => rt::keep(&mut p${at}, ${value}),`;
     });
-    const other = index === undefined
+    const other = isCarrier
+      ? `_ => rt::carry(r, &mut ${CARRIED}, key),`
+      : index === undefined
       ? "_ => rt::skip_other(r),"
       : `_ => rt::keep_other::<${this.types.codec(index)}>(r, &mut others, key),`;
     const values = this.#fields.map(({ name, variable, slot }) => {
@@ -84,6 +96,7 @@ export class RustObject {
     return lines(
       fields.map((_, at) => `let mut p${at} = None;`),
       index !== undefined && "let mut others = BTreeMap::new();",
+      isCarrier && `let mut ${CARRIED} = rt::Carried::default();`,
       block(`rt::read_object(r, ${quoted(text)}, |r, key| match key`, [arms, other], "})?;"),
       fields.map((slot, at) => fixedValue(slot) !== undefined && `${required(slot, `p${at}`)};`),
       this.isEmpty ? `Ok(${path} {})` : block(`Ok(${path}`, values, "})"),

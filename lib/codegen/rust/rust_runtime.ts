@@ -1,5 +1,6 @@
 import absence from "./runtime/absence.rs" with { type: "text" };
 import call from "./runtime/call.rs" with { type: "text" };
+import carried from "./runtime/carried.rs" with { type: "text" };
 import client from "./runtime/client.rs" with { type: "text" };
 import codec from "./runtime/codec.rs" with { type: "text" };
 import connection from "./runtime/connection.rs" with { type: "text" };
@@ -25,6 +26,7 @@ import { indented, lines } from "../model/mod.ts";
 const MODULES: Readonly<Record<string, string>> = {
   absence,
   call,
+  carried,
   client,
   codec,
   connection,

@@ -16,7 +16,7 @@ export async function validationChanges(
     const releases = services.find(({ name }) => name === service)?.releases ?? [];
     if (!releases.some(({ species }) => species === schema.species)) return [];
     const running = parseSchema(JSON.parse(await agent.speciesSchema(schema.species)));
-    return compareSchemas(running, schema);
+    return compareSchemas(running, schema).filter(({ compatible }) => compatible);
   } catch {
     // The types are too large to compare, or the agent is stopping. The deploy itself reports any real problem.
     return [];

@@ -3,6 +3,7 @@ import { CellError, withReason } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 import type { DeployAnswer, DeployPreview, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
+import { MOVED_NAMES_ADVICE } from "../../service/proxy_protocol/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Context, DeployOptions, ReleaseOptions, Reporter } from "../model/mod.ts";
 import { callScalingRpc } from "../rollout/mod.ts";
@@ -71,7 +72,7 @@ export async function namingBreaks<Answer>(
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === undefined) throw error;
-    const { changes, release } = refusal;
+    const { changes, release, isSameSpecies } = refusal;
     context.emit({ kind: "breaking-changes", changes });
     const breaking = changes.filter(({ compatible }) => !compatible).length;
     throw withReason(
@@ -79,7 +80,7 @@ export async function namingBreaks<Answer>(
         "FAILED_PRECONDITION",
         `${release === undefined ? "" : `release ${release} of `}${service} has callers that ${breaking} ${
           breaking === 1 ? "change breaks" : "changes break"
-        }. ${advice}`,
+        }. ${isSameSpecies ? MOVED_NAMES_ADVICE : advice}`,
         { cause: error },
       ),
       { kind: "breaking-changes" },
@@ -91,9 +92,15 @@ export async function namingBreaks<Answer>(
  * Extracts from a refusal the breaking changes and the running release that they break. Older agents do not report the
  * release.
  */
-export function refusalOf(error: unknown): { changes: Change[]; release: number | undefined } | undefined {
+export function refusalOf(
+  error: unknown,
+): { changes: Change[]; release: number | undefined; isSameSpecies: boolean } | undefined {
   if (!(error instanceof CellError) || error.code !== "FAILED_PRECONDITION") return undefined;
-  const data = error.data as { changes?: unknown; release?: unknown } | null | undefined;
+  const data = error.data as { changes?: unknown; release?: unknown; isSameSpecies?: unknown } | null | undefined;
   if (!Array.isArray(data?.changes)) return undefined;
-  return { changes: data.changes as Change[], release: typeof data.release === "number" ? data.release : undefined };
+  return {
+    changes: data.changes as Change[],
+    release: typeof data.release === "number" ? data.release : undefined,
+    isSameSpecies: data.isSameSpecies === true,
+  };
 }

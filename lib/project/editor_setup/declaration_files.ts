@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { declareModule, parseSchema, type Schema } from "../../schema/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
+import { declareModule, parseSchema, type Schema, unnoticedMoves } from "../../schema/mod.ts";
 import { loadRuntimeTypes, sdkDeclaration } from "../../schema/typescript/mod.ts";
 import { ownNameOf, typesFileStem } from "../../service/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
@@ -34,6 +35,7 @@ export function writeTestDeclaration(project: string): string {
 
 /** Writes the declaration of "cell:NAME" from a schema, and returns its path. */
 export function writeServiceDeclaration(project: string, name: string, schema: Schema): string {
+  refuseUnnoticedMoves(project, name, schema);
   const recorded = { ...schema, name: ownNameOf(name) };
   const path = join(typesFolder(project), `${typesFileStem(name)}.d.ts`);
   const forMocks = `\ndeclare module "cell/test" {
@@ -47,6 +49,26 @@ export function writeServiceDeclaration(project: string, name: string, schema: S
     JSON.stringify(recorded, null, 2) + "\n",
   );
   return path;
+}
+
+/**
+ * Throws FAILED_PRECONDITION if a name has moved since the service's types were recorded. The project's calls would
+ * still compile against the new types, and mean something else.
+ */
+function refuseUnnoticedMoves(project: string, name: string, schema: Schema): void {
+  // A damaged record is about to be replaced, and so are types that are too many to be compared.
+  const changes = orElse(() => {
+    const recorded = readServiceSchema(project, name);
+    return recorded === undefined ? [] : unnoticedMoves(recorded, schema);
+  }, []);
+  if (changes.length === 0) return;
+  const lines = changes.map(({ path, message }) => `\n  ${path}: ${message}`).join("");
+  const file = join(typesFolder(project), `${typesFileStem(name)}.schema.json`);
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `recording the types of ${name}: an order has changed, which the compiler cannot notice:${lines}\n` +
+      `Put your calls into the new order, and then remove ${file}`,
+  );
 }
 
 /** Records the types of services in the project of a source file. */

@@ -220,7 +220,7 @@ class ReleaseResolver {
     usual: PublishedRelease | undefined,
   ): Promise<boolean> {
     const species = want.schema?.species ?? want.species ?? usual?.species;
-    if (species === release.species) return true;
+    if (species === release.species && want.schema === undefined) return true;
     // A caller that requires no particular schema does not get an older interface just because another caller needs it.
     if (want.schema === undefined && want.species === undefined) return false;
     const origin = all.findLast((one) => one.species === species);

@@ -133,6 +133,8 @@ function stepsOf(
     return compiled !== undefined && served !== undefined &&
       compareSchemas(compiled, served).every(({ compatible }) => compatible);
   };
+  const movesNames = (server: string, caller: string): boolean =>
+    input.schemaOf(server) !== undefined && input.schemaOf(caller) !== undefined && !accepts(server, caller);
   const isStanding = (one: PresentRelease) => input.isStanding(one.origin, one.package);
   let installed: PresentRelease[] = input.present.flatMap(({ origin, ...one }) =>
     one.name === name && origin !== null && isSame(origin, releases[0]!) ? [{ ...one, origin }] : []
@@ -147,7 +149,7 @@ function stepsOf(
     }
     const successors = installed.filter((one) =>
       same === undefined && one.origin.release > release.release && isStanding(one) &&
-      (one.species === species || accepts(one.package, sha256))
+      (one.species === species ? !movesNames(one.package, sha256) : accepts(one.package, sha256))
     );
     const [later] = successors;
     if (later !== undefined && !input.pinned?.has(sha256)) return { name, release, successor: later.origin.release };
@@ -162,7 +164,9 @@ function stepsOf(
     const isReplacement = installed.some((one) => one.species === species);
     const parallel = !isReplacement && installed.some(mustStay);
     const staying = isReplacement || parallel ? installed.filter((one) => one.species !== species) : [];
-    const breaksCallers = !isReplacement && !parallel && installed.some((one) => !accepts(sha256, one.package));
+    const breaksCallers = isReplacement
+      ? installed.some((one) => one.species === species && movesNames(sha256, one.package))
+      : !parallel && installed.some((one) => !accepts(sha256, one.package));
     const replaces = installed.filter((one) => one !== same && !staying.includes(one)).map((one) => one.package);
     installed = [...staying, { package: sha256, species, origin }];
     return { name, release, request: { name, package: sha256, origin, parallel }, breaksCallers, replaces, retained };

@@ -25,6 +25,8 @@ export interface Hello {
   service: string;
   instance: string;
   species: string;
+  /** The fingerprint of the schema's names of parameters and labels of tuples. Older servers omit it. */
+  positions?: string;
   pid: number;
   uid: number;
   /** The server's start time, in epoch milliseconds. */

@@ -34,6 +34,12 @@ export interface ClientOptions {
   schema?: Schema;
   /** The server's name in errors, until `hello` has returned its real name. @default "the server" */
   service?: string;
+  /**
+   * Whether `service` is the server's real name, and its releases change apart from the caller's. The client then
+   * notices parameters that have moved within a species, and records carry the fields that `schema` lacks back to that
+   * service. @default false
+   */
+  spansReleases?: boolean;
   /** The calling service's name. */
   callerService?: string;
   /** The deadline of every call. @default 30_000 for calls without streams, none for streams */
@@ -154,7 +160,11 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     this.givenService = options.service ?? "the server";
     this.toldDraining = options.onDraining;
     this.metadata = new MetadataWriter(options.callerService);
-    this.setup = new ClientSetup((name, index, args) => this.reflect(name, index, args), options.schema);
+    this.setup = new ClientSetup(
+      (name, index, args) => this.reflect(name, index, args),
+      options.schema,
+      options.spansReleases ? options.service : undefined,
+    );
     this.connection = new ClientConnection(link, this);
     link.start(this.connection, this.answerBytesMax);
   }

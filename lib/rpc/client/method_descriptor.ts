@@ -21,8 +21,11 @@ export interface ClientMethod {
   readonly isProxy: boolean;
 }
 
-/** Builds the descriptor of a method in the client's `schema`. `index` is its index in the server's schema. */
-export function clientMethod(schema: Schema, name: string, index: number): ClientMethod {
+/**
+ * Builds the descriptor of a method in the client's `schema`. `index` is its index in the server's schema. With
+ * `carriesFor`, the name of a service, records carry that service's unknown fields.
+ */
+export function clientMethod(schema: Schema, name: string, index: number, carriesFor?: string): ClientMethod {
   const method = schema.methods[name]!;
   const streamParam = method.params.findIndex(({ stream }) => stream === true);
   const resultStream = method.resultStream === true;
@@ -31,7 +34,7 @@ export function clientMethod(schema: Schema, name: string, index: number): Clien
     name,
     index,
     gene: geneOf(method.gene),
-    codec: compileMethod(schema, name),
+    codec: compileMethod(schema, name, carriesFor),
     streamParam,
     resultStream,
     timeoutMs: method.timeoutMs,

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { parseSchema, READER_FORMS, type Schema } from "../../schema/mod.ts";
+import { parseSchema, positionsOf, READER_FORMS, type Schema } from "../../schema/mod.ts";
 import { type ClientMethod, clientMethod } from "./method_descriptor.ts";
 import { type Hello, noMethodError, PROTOCOL_VERSION, Reflection } from "../call_conventions/mod.ts";
 
@@ -29,7 +29,12 @@ export class ClientSetup {
   private last: ClientMethod | undefined;
   private readonly negotiations = new Map<string, Promise<ClientMethod>>();
 
-  constructor(private readonly reflect: Reflect, private readonly pinned: ClientSchema | undefined) {
+  /** @param service The server's name, if `ClientOptions.spansReleases` is set. */
+  constructor(
+    private readonly reflect: Reflect,
+    private readonly pinned: ClientSchema | undefined,
+    private readonly service?: string,
+  ) {
     this.current = pinned;
   }
 
@@ -67,7 +72,7 @@ export class ClientSetup {
     if (ready !== undefined) return ready;
     const [hello, schema] = await Promise.all([this.hello(), this.schema()]);
     if (!Object.hasOwn(schema.methods, name)) throw noMethodError(schema, name);
-    const index = indexIn(hello.species, schema, name);
+    const index = this.indexIn(hello, schema, name);
     return index === undefined ? this.negotiated(schema, name) : this.remember(clientMethod(schema, name, index));
   }
 
@@ -91,7 +96,7 @@ export class ClientSetup {
   private unasked(name: string): ClientMethod | undefined {
     const { server, current } = this;
     if (server === undefined || current === undefined || !Object.hasOwn(current.methods, name)) return undefined;
-    const index = indexIn(server.species, current, name);
+    const index = this.indexIn(server, current, name);
     return index === undefined ? undefined : this.remember(clientMethod(current, name, index));
   }
 
@@ -103,7 +108,7 @@ export class ClientSetup {
       negotiation = this.reflect("negotiate", Reflection.negotiate, [document]).then((answer) => {
         const index = (answer as { method?: unknown } | null)?.method;
         if (typeof index !== "number") throw brokenAnswer("negotiate", "a map with the method's index");
-        return this.remember(clientMethod(schema, name, index));
+        return this.remember(clientMethod(schema, name, index, this.service));
       }).finally(() => this.negotiations.delete(name));
       this.negotiations.set(name, negotiation);
     }
@@ -116,15 +121,17 @@ export class ClientSetup {
     this.methods.set(method.name, method);
     return method;
   }
-}
 
-/**
- * Returns the index of a method of `schema` in the server's schema `species`; undefined if that needs a negotiation.
- */
-function indexIn(species: string, schema: ClientSchema, name: string): number | undefined {
-  const { partOf } = schema;
-  if (schema.species === species) return Object.keys(schema.methods).sort().indexOf(name);
-  return partOf?.species === species ? partOf.methods.indexOf(name) : undefined;
+  /** Returns the index of a method of `schema` at the server; undefined if that needs a negotiation. */
+  private indexIn({ species, positions }: Hello, schema: ClientSchema, name: string): number | undefined {
+    const { partOf } = schema;
+    if (schema.species !== species) return partOf?.species === species ? partOf.methods.indexOf(name) : undefined;
+    // Two parameters of one type may have changed places, which leaves the species as it is.
+    const isChecked = this.service !== undefined && schema === this.pinned && positions !== undefined;
+    return isChecked && positions !== positionsOf(schema)
+      ? undefined
+      : Object.keys(schema.methods).sort().indexOf(name);
+  }
 }
 
 /** A sample hello, which gives the expected type of each field. */

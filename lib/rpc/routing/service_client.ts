@@ -317,6 +317,7 @@ export class ServiceClient implements RemoteService {
     const hold = this.service === NUCLEUS ? undefined : outputHold();
     return createClient(hold?.wrap(link, "client") ?? link, {
       service: this.service,
+      spansReleases: this.service !== NUCLEUS,
       ...(schema === undefined ? {} : { schema }),
       ...(callerService === undefined ? {} : { callerService }),
       ...(timeoutMs === undefined ? {} : { timeoutMs }),

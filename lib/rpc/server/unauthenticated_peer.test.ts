@@ -23,6 +23,7 @@ test("an unauthenticated peer learns what it has to call, and nothing of the pro
     service: "demo",
     instance: "test",
     species: schema.species,
+    positions: expect.any(String),
     pid: 0,
     uid: 0,
     startedAt: 0,

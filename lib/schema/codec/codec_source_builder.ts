@@ -21,12 +21,14 @@ export class CodecSourceBuilder {
    * no path.
    * @param isLenient Whether the code skips the constraints that are not part of fingerprints.
    * @param known Union values that are already known to be valid.
+   * @param carriesFor The service whose unknown fields records carry (`carried_fields.ts`). Without it, none are kept.
    */
   constructor(
     readonly definitions: Definitions,
     readonly explains: boolean,
     private readonly isLenient = false,
     readonly known?: KnownValues,
+    readonly carriesFor?: string,
   ) {}
 
   /**

@@ -1,6 +1,7 @@
 import { GrowableBuffer } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
 import { copyBytes, grow, matches, writeBytes } from "./byte_buffer_operations.ts";
+import { addRange, CARRIED, CarriedFields, writeEntries } from "./carried_fields.ts";
 import type { Codec } from "./codec.ts";
 import { Cursor, ELEMENTS_MAX } from "./cursor.ts";
 import {
@@ -48,7 +49,8 @@ const cursor = new Cursor();
 /**
  * A codec that compiles each direction on first use, since a client never decodes arguments. The code that explains
  * errors is compiled at the first error. `decodesLeniently` skips the constraints that do not affect schema
- * fingerprints. It is for results, because a server with the same fingerprint may have different ones.
+ * fingerprints. It is for results, because a server with the same fingerprint may have different ones. With `carriesFor`,
+ * records carry that service's unknown fields.
  */
 export class CompiledCodec implements Codec {
   private encoder: Encode | undefined;
@@ -61,6 +63,7 @@ export class CompiledCodec implements Codec {
     private readonly definitions: Definitions,
     private readonly rootPath: string,
     private readonly decodesLeniently = false,
+    private readonly carriesFor?: string,
   ) {}
 
   encode(value: unknown, writer: GrowableBuffer): void {
@@ -120,11 +123,20 @@ export class CompiledCodec implements Codec {
   }
 
   private makeEncoder(explains: boolean): Encode {
-    return linkEncoder(new CodecSourceBuilder(this.definitions, explains), this.shape);
+    return linkEncoder(
+      new CodecSourceBuilder(this.definitions, explains, false, undefined, this.carriesFor),
+      this.shape,
+    );
   }
 
   private makeDecoder(explains: boolean): Decode {
-    const program = new CodecSourceBuilder(this.definitions, explains, this.decodesLeniently);
+    const program = new CodecSourceBuilder(
+      this.definitions,
+      explains,
+      this.decodesLeniently,
+      undefined,
+      this.carriesFor,
+    );
     const source = new DecoderGenerator(program);
     const entry = "type" in this.shape ? source.entry(this.shape.type) : source.entryOfList(this.shape.list);
     return program.link(entry, DECODER_RUNTIME) as Decode;
@@ -162,10 +174,11 @@ export function compileCheck(type: Type, definitions: Definitions, known: KnownV
 /** Whether a value is a built-in container, which must not pass for an object without required properties. */
 function isContainer(value: unknown): boolean {
   return Array.isArray(value) || value instanceof Map || value instanceof Set || value instanceof Date ||
-    ArrayBuffer.isView(value);
+    ArrayBuffer.isView(value) || value instanceof Promise;
 }
 
 const ENCODER_RUNTIME = {
+  CARRIED,
   LAZY_LISTS,
   REFUSED,
   chosen,
@@ -184,6 +197,7 @@ const ENCODER_RUNTIME = {
   showText,
   writeArrayHeader,
   writeBytes,
+  writeEntries,
   writeInteger,
   writeMapHeader,
   writeNumber,
@@ -193,10 +207,13 @@ const ENCODER_RUNTIME = {
 };
 
 const DECODER_RUNTIME = {
+  CARRIED,
+  CarriedFields,
   ELEMENTS_MAX,
   FORBIDDEN_KEY,
   NOTHING,
   REFUSED,
+  addRange,
   arrayCount,
   bytesLength,
   chosen,

@@ -69,18 +69,25 @@ ${markSeen(source, property, index)}${
       readProperty(source, type.properties[property]!, property, values[index]!)
     }break;\n`
   );
+  // `e` is the start of an entry, and `u` has the places of the unknown ones.
+  const { carriesFor } = program;
+  const noteUnknown = carriesFor === undefined ? "" : "u = addRange(u, e, p);\n";
+  const keepUnknown = carriesFor === undefined
+    ? ""
+    : `if (u !== undefined) r[CARRIED] = new CarriedFields(${quote(carriesFor)}, B, u);\n`;
   return `function ${name}(${["s", "d", "i", ...masks, ...values].join(", ")}${program.path("at")}) {
 const B = s.bytes, E = s.end;
-let p = s.position, c = 0, n = 0, g = 0;
+let p = s.position, c = 0, n = 0, g = 0, u;
 while (i > 0) {
+const e = p;
 i--;
 ${readKey(source, names)}switch (n) {
 ${cases.join("")}default:
-${skipUnknown(source)}}
+${skipUnknown(source)}${noteUnknown}}
 }
 ${program.refuseIf("i < 0", () => `failure(at, "expected no more entries than the map claims")`)}${
     missingChecks(source, type, names, masks)
-  }${build(type, names, values)}${countCheck(source, type)}s.position = p;
+  }${build(type, names, values)}${countCheck(source, type)}${keepUnknown}s.position = p;
 return r;
 }`;
 }

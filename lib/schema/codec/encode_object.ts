@@ -4,6 +4,7 @@ import { storeText } from "./encode_scalars.ts";
 import type { EncoderSource } from "./encoder_source.ts";
 import { propertyCountCode } from "./unfingerprinted_constraint_code.ts";
 import { HEADER_BYTES_MAX } from "./length_headers.ts";
+import { KeyTable } from "./property_key_table.ts";
 import { combine, type Piece, sequence } from "./encoder_fragments.ts";
 import { type CodecSourceBuilder, propertyPath, quote } from "./codec_source_builder.ts";
 import { mapHeaderBytes, type ObjectType, textBytes, wireOrder } from "./wire_layout.ts";
@@ -19,22 +20,26 @@ export function objectFunction(source: EncoderSource, name: string, written: Typ
     "at",
   );
   const hasRequired = names.some((property) => !type.properties[property]!.optional);
-  // Otherwise an array, a Map or a Date would pass for an object whose properties are all absent.
+  // Otherwise an array, a Map, a Date or a Promise would pass for an object whose properties are all absent.
   if (!hasRequired) before += source.refuse("isContainer(v)", () => program.expected(written), "v", "at");
   const values = names.map((property) => {
     const value = program.local();
-    before += type.properties[property]!.optional
-      ? optionalValue(value, property)
-      : `let ${value} = ${propertyValue(property)};\n`;
+    before += `let ${value} = ${propertyValue(property)};\n`;
     return value;
   });
   const optional = values.filter((_, index) => type.properties[names[index]!]!.optional);
   const count = present(names.length, optional);
+  const carriesFor = type.index === undefined ? program.carriesFor : undefined;
   let header: Piece;
   if (type.index !== undefined) {
     before += `const keys = keysOf(v);\nlet n = ${count};\n`;
     before += `for (const key of keys) if (v[key] !== undefined${isUndeclared(program, names)}) n++;\n`;
     header = { code: "p = writeMapHeader(b, p, n);\n", bytesMax: HEADER_BYTES_MAX };
+  } else if (carriesFor !== undefined) {
+    const declared = program.constant(`keys ${JSON.stringify(names)}`, () => new KeyTable(names));
+    before += `const u = v[CARRIED]?.entriesFor?.(${quote(carriesFor)}, ${declared});\n`;
+    const code = `p = writeMapHeader(b, p, ${count} + (u === undefined ? 0 : u.length));\n`;
+    header = { code, bytesMax: HEADER_BYTES_MAX };
   } else if (optional.length === 0) header = { fixed: mapHeaderBytes(names.length) };
   else if (names.length < 16) {
     header = { code: `b[p++] = 128 + ${count};\n`, bytesMax: 1 };
@@ -48,16 +53,10 @@ export function objectFunction(source: EncoderSource, name: string, written: Typ
   if (type.index !== undefined) {
     pieces.push(indexEntries(source, names, type.index, program.checks(type)?.propertyNames));
   }
+  if (carriesFor !== undefined) {
+    pieces.push({ code: "if (u !== undefined) p = writeEntries(w, p, u);\n", bytesMax: undefined });
+  }
   return source.defineNested(name, before, [header, ...pieces]);
-}
-
-/**
- * Returns code that reads an optional property into the variable `value`. If an inherited getter throws, the property
- * counts as absent.
- */
-function optionalValue(value: string, name: string): string {
-  return `let ${value};\ntry { ${value} = ${propertyValue(name)}; } ` +
-    `catch (error) { if (Object.hasOwn(v, ${quote(name)})) throw error; }\n`;
 }
 
 function propertyPieces(source: EncoderSource, name: string, property: Property, value: string): Piece[] {

@@ -60,7 +60,7 @@ describe("an object with properties of several members of a union", () => {
   });
 });
 
-test("an optional getter of a class that throws is left out", () => {
+test("an optional getter that throws fails the value, instead of passing for absent", () => {
   class User {
     tags: string[] = [];
     get first(): string {
@@ -68,7 +68,14 @@ test("an optional getter of a class that throws is left out", () => {
     }
   }
   const properties = { tags: { type: array(string) }, first: { type: string, optional: true as const } };
-  expect(arrived({ kind: "object", properties }, new User())).toEqual({ tags: [] });
+  expect(arrived({ kind: "object", properties }, new User())).toContain("undefined is not an object");
+});
+
+test("an object that would arrive empty is refused", () => {
+  for (const value of [new URL("https://example.com"), new Error("lost"), new Blob(["lost"])]) {
+    expect(arrived({ kind: "unknown" }, { value })).toContain("expected a value that can be sent");
+  }
+  expect(arrived({ kind: "object", properties: {}, index: string }, Promise.resolve({}))).toContain("expected");
 });
 
 test("properties that are undefined, methods, and those of no member do not count", () => {

@@ -49,17 +49,35 @@ export type { Codec, MethodCodec } from "./codec.ts";
 export { keysOf, LAZY_KEYS, LAZY_LISTS } from "./lazy_keys.ts";
 export { compileCheck } from "./compile_codec.ts";
 
-/** Creates the codecs of a method. They are compiled on first use, so callers should reuse them. */
-export function compileMethod(schema: Schema, methodName: string): MethodCodec {
+/**
+ * Creates the codecs of a method. They are compiled on first use, so callers should reuse them. A caller of another
+ * release passes the service's name as `carriesFor`: records then carry the fields that `schema` lacks from results
+ * back into arguments (`carried_fields.ts`).
+ */
+export function compileMethod(schema: Schema, methodName: string, carriesFor?: string): MethodCodec {
   const method = Object.hasOwn(schema.methods, methodName) ? schema.methods[methodName] : undefined;
   if (method === undefined) {
     throw new CellError("NOT_FOUND", `the schema of ${schema.name} has no method ${JSON.stringify(methodName)}`);
   }
   const streamed = method.params.find((param) => param.stream);
   return {
-    args: new CompiledCodec({ list: argumentList(method) }, schema.types, "args") as unknown as Codec<unknown[]>,
-    result: new CompiledCodec({ type: method.result }, schema.types, method.resultStream ? "item" : "result", true),
-    ...(streamed === undefined ? {} : { streamParam: compileCodec(streamed.type, schema.types, "item") }),
+    args: new CompiledCodec(
+      { list: argumentList(method) },
+      schema.types,
+      "args",
+      false,
+      carriesFor,
+    ) as unknown as Codec<unknown[]>,
+    result: new CompiledCodec(
+      { type: method.result },
+      schema.types,
+      method.resultStream ? "item" : "result",
+      true,
+      carriesFor,
+    ),
+    ...(streamed === undefined
+      ? {}
+      : { streamParam: new CompiledCodec({ type: streamed.type }, schema.types, "item", false, carriesFor) }),
   };
 }
 

@@ -107,8 +107,10 @@ function writeEntries(
 
 /** Whether an object has internal state that no property shows, so that it would arrive empty or changed. */
 function isOpaque(value: object): boolean {
-  return ArrayBuffer.isView(value) || value instanceof ArrayBuffer || value instanceof Promise ||
-    value instanceof RegExp;
+  if (Object.getPrototypeOf(value) === Object.prototype || value instanceof Map) return false;
+  if (ArrayBuffer.isView(value) || value instanceof Promise || value instanceof RegExp) return true;
+  // The runtime's own classes, such as URL, Error and Blob, have a tag of their own.
+  return Object.prototype.toString.call(value) !== "[object Object]" && Object.keys(value).length === 0;
 }
 
 /** Why `writeUnknown` refuses a value, with the place inside it. */

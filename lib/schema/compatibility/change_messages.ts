@@ -24,6 +24,8 @@ export interface Direction {
   absent(what: string): string;
   /** The message if something is sent that the receiver does not know. */
   unknown(what: string): string;
+  /** The message if the two sides give one name to different positions, such as "argument 1" and "argument 2". */
+  moved(name: string, sent: string, expected: string): string;
   /** The message if the two sides differ only in constraints that do not affect the schema's fingerprint. */
   checks(sent: string, expected: string): string;
 }
@@ -41,6 +43,7 @@ export function argumentsOf(server: string): Direction {
     relaxed: (what) => `${server} does not require ${what} that callers send`,
     absent: (what) => `${server} accepts a further optional ${what}`,
     unknown: (what) => `callers send ${what} that ${server} does not know`,
+    moved: (name, sent, expected) => `callers send ${name} as ${sent}, ${server} expects it as ${expected}`,
     checks: (sent, expected) => checksText(server, expected, sent),
   };
 }
@@ -58,6 +61,7 @@ export function resultOf(server: string): Direction {
     relaxed: (what) => `${server} always returns ${what} that callers take as optional`,
     absent: (what) => `${server} does not return an optional ${what}`,
     unknown: (what) => `${server} returns ${what} that callers do not know`,
+    moved: (name, sent, expected) => `${server} returns ${name} as ${sent}, callers expect it as ${expected}`,
     checks: (sent, expected) => checksText(server, sent, expected),
   };
 }
@@ -76,6 +80,7 @@ export const EVENTS: Direction = {
   relaxed: (what) => `the handler does not require ${what} that the publisher sends`,
   absent: (what) => `the handler accepts a further optional ${what}`,
   unknown: (what) => `the publisher sends ${what} that the handler does not know`,
+  moved: (name, sent, expected) => `the publisher sends ${name} as ${sent}, the handler expects it as ${expected}`,
   checks: (sent, expected) => checksText("the handler", expected, sent),
 };
 

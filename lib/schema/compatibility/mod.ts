@@ -7,10 +7,12 @@
  * **Turned down.** Comparing only fingerprints: every added optional property would be a breaking change. Asking each
  * side for sample values: that proves nothing.
  *
- * **Assignability** follows TypeScript as far as serialization allows, with three differences.
+ * **Assignability** follows TypeScript as far as serialization allows, with four differences.
  * - Ranges, lengths and patterns count, because both ends enforce them.
  * - An argument's property that the server does not know is a breaking change, although the decoder would skip it.
  *   Silently dropping `dryRun: true` is worse than refusing it.
+ * - A parameter's name or a tuple's label that moves to another position is a breaking change, although the types and
+ *   so the fingerprints may be the same. `transfer(to, from)` would move the money the other way.
  * - Unions are compared by the member that the receiver would choose, not by any member that would fit.
  *
  * **Constraints outside the fingerprints** are never breaking: both versions are the same species, and either may get a
@@ -18,7 +20,8 @@
  * before may now be refused.
  */
 import { didYouMean } from "../../base/mod.ts";
-import type { Definitions, Method, Param, Schema, Type } from "../types/mod.ts";
+import { positionsOf } from "../document/mod.ts";
+import { type Definitions, type Method, omitLabels, type Param, type Schema, type Type } from "../types/mod.ts";
 import { type Change, Comparison, type ElementList } from "./type_comparison.ts";
 import { argumentsOf, EVENTS, resultOf } from "./change_messages.ts";
 import { haveOtherChecks } from "./compare_constraints.ts";
@@ -37,7 +40,7 @@ export interface MethodWithTypes {
  */
 export function compareSchemas(old: Schema, current: Schema): Change[] {
   const changes: Change[] = [];
-  const mayDiffer = haveOtherChecks(old, current);
+  const mayDiffer = haveOtherChecks(old, current) || positionsOf(old) !== positionsOf(current);
   const added = Object.keys(current.methods).filter((name) => !Object.hasOwn(old.methods, name));
   for (const [name, method] of Object.entries(old.methods)) {
     const successor = Object.hasOwn(current.methods, name) ? current.methods[name] : undefined;
@@ -53,6 +56,19 @@ export function compareSchemas(old: Schema, current: Schema): Change[] {
   }
   for (const name of added) changes.push({ path: name, compatible: true, message: "the method was added" });
   return changes;
+}
+
+/**
+ * Returns the names that have moved to a position with a fitting type. The compiler reports every other breaking change
+ * to a caller that is built anew.
+ */
+export function unnoticedMoves(old: Schema, current: Schema): Change[] {
+  if (positionsOf(old) === positionsOf(current)) return [];
+  const breaking = (from: Schema): Change[] => compareSchemas(from, current).filter(({ compatible }) => !compatible);
+  const nameless: Schema = JSON.parse(JSON.stringify(old, omitLabels));
+  for (const param of Object.values(nameless.methods).flatMap(({ params }) => params)) param.name = "";
+  const ofTypes = breaking(nameless);
+  return breaking(old).filter((change) => !ofTypes.some(({ path }) => path.startsWith(change.path)));
 }
 
 /**
@@ -107,10 +123,11 @@ function compare(caller: MethodWithTypes, server: MethodWithTypes, serverName: s
  */
 function listOf(method: Method): ElementList {
   const rest = method.params.find((param) => param.rest);
-  const items = method.params.filter((param) => !param.rest).map((param) =>
-    param.stream ? { type: { kind: "undefined" } as const } : param
-  );
-  return { items, ...(rest === undefined ? {} : { rest: rest.type }) };
+  const items = method.params.filter((param) => !param.rest).map((param) => ({
+    ...param.stream ? { type: { kind: "undefined" } as const } : param,
+    label: param.name,
+  }));
+  return { items, ...(rest === undefined ? {} : { rest: rest.type, restLabel: rest.name }) };
 }
 
 function streamOf(method: Method): { index: number; param: Param | undefined; text: string } {

@@ -14,6 +14,7 @@ import type { Direction } from "./change_messages.ts";
 import { checkDifference } from "./compare_constraints.ts";
 import { isExact, isSame, isWithin, numericType, type Range, rangeOf, showRange } from "./numeric_range.ts";
 import { matchingMembers } from "./matching_members.ts";
+import { movedNames } from "./moved_names.ts";
 import { coverage, isSent, literalMembers } from "./union_coverage.ts";
 
 /** One difference between two versions of a service. */
@@ -35,8 +36,9 @@ export interface Sides {
 
 /** The elements of a tuple or an argument list. */
 export interface ElementList {
-  items: readonly { type: Type; optional?: true }[];
+  items: readonly { label?: string; type: Type; optional?: true }[];
   rest?: Type;
+  restLabel?: string;
 }
 
 /** The maximum number of type pairs in one comparison. Two cycles of types can produce the product of their lengths. */
@@ -402,6 +404,10 @@ export class Comparison {
   ): void {
     const { direction } = sides;
     const what = `an ${unit}`;
+    for (const moved of movedNames(labelsOf(from), labelsOf(to))) {
+      const message = direction.moved(moved.name, `${unit} ${moved.from + 1}`, `${unit} ${moved.to + 1}`);
+      this.report(`${path}[${moved.from}]`, false, message);
+    }
     const count = Math.max(from.items.length, to.items.length);
     for (let index = 0; index < count; index++) {
       const at = `${path}[${index}]`;
@@ -451,6 +457,10 @@ export class Comparison {
       this.report(`${path}[]`, direction.overlooksProperties, direction.unknown("properties of any name"));
     } else if (to.index !== undefined) this.report(`${path}[]`, true, direction.further("properties of any name"));
   }
+}
+
+function labelsOf({ items, restLabel }: ElementList): (string | undefined)[] {
+  return [...items.map(({ label }) => label), restLabel];
 }
 
 /** Returns the type sent at a list position. An absent optional element is sent as undefined if others follow it. */

@@ -21,3 +21,4 @@ export { READER_FORMS, schemaForEarlier } from "./downgrade_schema.ts";
 export { fail, namesOf, record } from "./field_parsers.ts";
 export { canonicalMethod, finishSchema, type SchemaDraft, sortedByName } from "./fingerprint.ts";
 export { parseMethod, parseSchema } from "./parse_schema.ts";
+export { positionsOf } from "./positions.ts";

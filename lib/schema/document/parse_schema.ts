@@ -214,7 +214,10 @@ class DocumentReader {
       case "tuple":
         return {
           kind: "tuple",
-          items: list(fields["items"], `${path}.items`, PROPERTIES_MAX, (item, at) => this.element(item, at, depth)),
+          items: list(fields["items"], `${path}.items`, PROPERTIES_MAX, (item, at) => ({
+            ...label(record(item, at), at),
+            ...this.element(item, at, depth),
+          })),
           ...(fields["rest"] === undefined ? {} : { rest: inner("rest") }),
         };
       case "object": {
@@ -249,6 +252,10 @@ class DocumentReader {
     const fields = record(value, path);
     return { type: this.type(fields["type"], `${path}.type`, depth + 1), ...flag(fields, "optional", path) };
   }
+}
+
+function label(fields: Fields, path: string): Pick<TupleElement, "label"> {
+  return fields["label"] === undefined ? {} : { label: text(fields["label"], `${path}.label`, NAME_LENGTH_MAX) };
 }
 
 const INTEGER_FORMATS: readonly IntegerFormat[] = ["i8", "u8", "i16", "u16", "i32", "u32"];

@@ -26,3 +26,4 @@ export { admits, partsOf, resolve, type ResolvedType, unionMembers, unionSize } 
 export * from "./schema.ts";
 export { formatOf, FORMATS } from "./string_formats.ts";
 export { indexType, propertyName, typeLine, typeText } from "./type_text_for_messages.ts";
+export { omitLabels } from "./tuple_labels.ts";

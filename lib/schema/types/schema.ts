@@ -58,7 +58,7 @@ export interface Method extends Annotations {
   macro?: true;
 }
 
-/** One parameter. Its name is documentation: arguments travel by position. */
+/** One parameter. Arguments travel by position, so its name may change, but must not move to another position. */
 export interface Param extends Annotations {
   name: string;
   doc?: string;
@@ -87,6 +87,8 @@ export interface Property extends Annotations {
 
 /** One element of a tuple. */
 export interface TupleElement {
+  /** The element's name, as in `[from: string, to: string]`. Like a parameter's name, it is not part of a fingerprint. */
+  label?: string;
   type: Type;
   /** Whether the element may be absent. Only optional elements or the rest may follow it. */
   optional?: true;

@@ -3,6 +3,7 @@ import type { Alternative } from "./other_member_properties.ts";
 import {
   admits,
   type Definitions,
+  omitLabels,
   partsOf,
   type Property,
   propertyName,
@@ -245,8 +246,8 @@ export class AmbiguousEncodings {
   }
 }
 
-function sortedKeys(_name: string, value: unknown): unknown {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+function sortedKeys(name: string, value: unknown): unknown {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return omitLabels(name, value);
   return Object.fromEntries(Object.entries(value).sort(([one], [other]) => one < other ? -1 : 1));
 }
 

@@ -25,7 +25,7 @@ export type {
   SocketPart,
 } from "./types.ts";
 export { ERROR_PAGE_BYTES_MAX } from "./types.ts";
-export { compareServedSchemas } from "./compare_served_schemas.ts";
+export { compareServedSchemas, MOVED_NAMES_ADVICE } from "./compare_served_schemas.ts";
 export * from "./proxy_methods.ts";
 export { EXPOSED_PORTS_MAX, OUT_MS_MAX, type ProgramReport, programReportIn } from "./program_report.ts";
 export { type Crash, CRASHES_MAX, type SidecarReport } from "./sidecar_report.ts";

@@ -13,7 +13,7 @@ import {
   roleOf,
 } from "../../../package/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
-import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
+import { compareServedSchemas, MOVED_NAMES_ADVICE } from "../../../service/proxy_protocol/mod.ts";
 import {
   assertCanaryRequest,
   codeOf,
@@ -115,20 +115,20 @@ export class DeployChecks implements DeployPort {
     const running = current === undefined
       ? (await overview.instances(service)).map(({ species, release }) => ({ species, number: release }))
       : kept;
-    if (running.some(({ species }) => species === schema.species)) return;
-    for (const { species, number } of new Map(running.map((one) => [one.species, one])).values()) {
-      const text = await overview.speciesSchema(species).catch(() => undefined);
-      const served = text === undefined
-        ? await this.#sleepingSchema(service, species, kept)
-        : parseSchema(JSON.parse(text));
+    const ofSpecies = running.filter(({ species }) => species === schema.species);
+    const replaced = ofSpecies.length > 0 ? ofSpecies : running;
+    for (const { species, number } of new Map(replaced.map((one) => [one.species, one])).values()) {
+      const served = await this.#servedSchema(service, species, kept);
       const changes = served === undefined ? [] : compareServedSchemas(served, schema);
       const breaking = changes.filter(({ compatible }) => !compatible).length;
       if (breaking === 0) continue;
       throw new CellError(
         "FAILED_PRECONDITION",
         `replacing ${service}: ${counted(breaking, "change breaks", "changes break")} its callers. ` +
-          "Keep the old species running with --parallel, or replace it nevertheless with --force.",
-        { data: { changes, release: number } },
+          (ofSpecies.length > 0
+            ? MOVED_NAMES_ADVICE
+            : "Keep the old species running with --parallel, or replace it nevertheless with --force."),
+        { data: { changes, release: number, ...ofSpecies.length > 0 && { isSameSpecies: true } } },
       );
     }
   }
@@ -150,6 +150,17 @@ export class DeployChecks implements DeployPort {
 
   names(): string[] {
     return this.local.supervisor.deployed.all().map(({ name }) => name);
+  }
+
+  /**
+   * Returns the schema that a species' callers rely on. The release's own package comes first, because the cluster's
+   * cache may hold an earlier release of the species, whose parameters have other names.
+   */
+  async #servedSchema(service: string, species: string, kept: readonly Release[]): Promise<Schema | undefined> {
+    const release = kept.find((one) => one.species === species);
+    if (release !== undefined && existsSync(packagePath(release.package))) return await packageSchema(release.package);
+    const text = await this.cluster.overview.speciesSchema(species).catch(() => undefined);
+    return text === undefined ? await this.#sleepingSchema(service, species, kept) : parseSchema(JSON.parse(text));
   }
 
   /**

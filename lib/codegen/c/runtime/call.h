@@ -41,7 +41,8 @@ static cell_error *cell__make_item(const cell__call *call, cell_next *next, cell
     void *value = calloc(1, call->method->upload->size + 1);
     if (!value) return CELL__NO_MEMORY;
     *next = call->source.next ? call->source.call(call->source.next, call->source.context, value) : CELL_NEXT_END;
-    bool is_encoded = *next != CELL_NEXT_ITEM || cell__encode(item, call->method->upload, value, &refusal);
+    const char *service = call->caller.pool->name;
+    bool is_encoded = *next != CELL_NEXT_ITEM || cell__encode(item, call->method->upload, value, service, &refusal);
     free(value);
     if (!is_encoded) return cell__invalid(call, "item", &refusal);
     if (*next == CELL_NEXT_ITEM || *next == CELL_NEXT_END || *next == CELL_NEXT_LATER) return NULL;
@@ -133,7 +134,7 @@ static cell_error *cell__begin(cell__call *call, cell__message **first) {
 static cell_error *cell__hand_over(const cell__call *call, const cell__message *message, void *place) {
     const cell__method *method = call->method;
     cell__refusal refusal;
-    void *value = cell__decode(message->data, message->length, method->result, &refusal);
+    void *value = cell__decode(message->data, message->length, method->result, call->caller.pool->name, &refusal);
     if (!value && refusal.is_out_of_memory) return CELL__NO_MEMORY;
     if (!value) {
         return cell__fail(CELL_INTERNAL, "the answer of %s.%s does not fit its type: %s%s: %s", call->caller.pool->name,
@@ -155,7 +156,7 @@ static void cell__prepare(cell__call *call, cell__handle *handle, const cell__me
     cell__refusal refusal;
     *call = (cell__call){.caller = {handle, handle->pool, CELL__NEVER}, .method = method};
     if (source) call->source = *source;
-    if (cell__encode_arguments(&call->args, method->params, method->param_count, args, &refusal)) return;
+    if (cell__encode_arguments(&call->args, method->params, method->param_count, args, handle->pool->name, &refusal)) return;
     call->refusal = cell__not_started(cell__invalid(call, "args", &refusal));
 }
 

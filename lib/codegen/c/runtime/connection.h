@@ -127,9 +127,11 @@ static cell_error *cell__greet(const cell__caller *caller, cell__connection *con
     cell_value *hello;
     cell_error *error = cell__ask(caller, connection, (cell__header){.method = CELL__METHOD_HELLO}, &no_args, &hello);
     if (error) return error;
-    const char *species = cell__text_in(hello, "species");
+    const char *species = cell__text_in(hello, "species"), *positions = cell__text_in(hello, "positions");
+    const cell__service *own = caller->pool->service;
     size_t version = cell__count_in(hello, "protocol", 0);
-    connection->is_own_species = species && strcmp(species, caller->pool->service->species) == 0;
+    connection->is_own_species =
+        species && strcmp(species, own->species) == 0 && (!positions || strcmp(positions, own->positions) == 0);
     connection->message_bytes_max = cell__count_in(hello, "messageBytesMax", CELL__MESSAGE_BYTES_MAX);
     connection->calls_max = cell__count_in(hello, "connectionCallsMax", SIZE_MAX);
     if (connection->calls_max == 0) connection->calls_max = 1;

@@ -17,6 +17,8 @@ typedef struct cell__decoder {
     cell__arena arena;
     size_t elements_left, tries_left;
     int level;
+    // The sender, or NULL for a message of the protocol itself.
+    const char *service;
 } cell__decoder;
 
 // `value` is zeroed.
@@ -98,6 +100,25 @@ static size_t cell__find_field(const cell__type *type, const cell__token *key, s
     return type->count;
 }
 
+// Copies the undeclared ones of an object's entries, which begin at `r` and have `length` bytes in all.
+static bool cell__carry(cell__decoder *d, const cell__type *type, cell__reader r, size_t length, char *value) {
+    cell__carried *carried = cell__allocate(&d->arena, 1, sizeof *carried + length);
+    const char *service = cell__copy(&d->arena, d->service, strlen(d->service));
+    if (!carried || !service) return cell__lack_memory(r.refusal);
+    carried->service = service;
+    while (carried->length < length) {
+        const uint8_t *entry = r.at;
+        cell__token key;
+        if (!cell__read_token(&r, &key) || !cell__skip(&r, 1)) return false;
+        if (cell__find_field(type, &key, 0) < type->count) continue;
+        memcpy(carried->entries + carried->length, entry, (size_t)(r.at - entry));
+        carried->length += (size_t)(r.at - entry);
+        carried->count++;
+    }
+    memcpy(value + type->carried, &carried, sizeof carried);
+    return true;
+}
+
 static bool cell__read_object(cell__decoder *d, const cell__type *type, size_t count, char *value) {
     cell__refusal *refusal = d->r.refusal;
     cell__reader start = d->r;
@@ -106,7 +127,7 @@ static bool cell__read_object(cell__decoder *d, const cell__type *type, size_t c
     const cell__type *map = type->others ? type->others->type : NULL;
     char *others = map ? cell__make_items(d, map, count, value + type->others->value) : NULL;
     if (map && !others) return false;
-    size_t other_count = 0;
+    size_t other_count = 0, skipped = 0;
     for (size_t left = count, next = 0; left > 0; left--) {
         cell__reader entry = d->r;
         cell__token key;
@@ -123,6 +144,8 @@ static bool cell__read_object(cell__decoder *d, const cell__type *type, size_t c
             if (!cell__read_entry(d, map, others + other_count++ * map->item_size)) return false;
         } else if (!cell__check_key(refusal, &key) || !cell__skip(&d->r, 1)) {
             return false;
+        } else {
+            skipped += entry.left - d->r.left;
         }
     }
     for (size_t index = 0; index < type->count; index++) {
@@ -131,6 +154,7 @@ static bool cell__read_object(cell__decoder *d, const cell__type *type, size_t c
         cell__missing(refusal, field->type->text);
         return cell__at_key(refusal, field->name.data, field->name.length);
     }
+    if (skipped > 0 && type->is_carrier && d->service) return cell__carry(d, type, start, skipped, value);
     if (map) memcpy(value + type->others->value, &(cell__items){others, other_count}, sizeof(cell__items));
     return other_count < 2 || cell__check_keys(start, count);
 }
@@ -280,9 +304,12 @@ static bool cell__read(cell__decoder *d, const cell__type *type, char *value) {
 }
 
 // Reads a message that is one value. Returns it for `cell_free`, or NULL with a refusal.
-static void *cell__decode(const uint8_t *message, size_t length, const cell__type *type, cell__refusal *refusal) {
-    cell__decoder d = {
-        {message, length, refusal}, .elements_left = CELL__ELEMENTS_MAX, .tries_left = CELL__TRIES_MAX + length};
+static void *cell__decode(const uint8_t *message, size_t length, const cell__type *type, const char *service,
+                          cell__refusal *refusal) {
+    cell__decoder d = {{message, length, refusal},
+                       .elements_left = CELL__ELEMENTS_MAX,
+                       .tries_left = CELL__TRIES_MAX + length,
+                       .service = service};
     refusal->is_out_of_memory = false;
     char *value = cell__allocate(&d.arena, 1, type->size);
     if (value ? cell__read(&d, type, value) : cell__lack_memory(refusal)) {

@@ -9,6 +9,8 @@ typedef struct cell__encoder {
     cell__buffer *out;
     cell__refusal *refusal;
     int level;
+    // The receiver, or NULL.
+    const char *service;
 } cell__encoder;
 
 static bool cell__write(cell__encoder e, const cell__type *type, const char *value);
@@ -93,7 +95,10 @@ static bool cell__write_map(cell__encoder e, const cell__type *type, const char 
 static bool cell__write_object(cell__encoder e, const cell__type *type, const char *value) {
     cell__items others = {0};
     if (type->others && !cell__load_items(e, value + type->others->value, &others)) return false;
-    size_t count = others.count;
+    const cell__carried *carried = NULL;
+    if (type->is_carrier && e.service) memcpy(&carried, value + type->carried, sizeof carried);
+    if (carried && strcmp(carried->service, e.service) != 0) carried = NULL;
+    size_t count = others.count + (carried ? carried->count : 0);
     for (size_t index = 0; index < type->count; index++) count += !cell__is_absent(&type->fields[index], value);
     cell__put_header(e.out, CELL__MAP, count);
     for (size_t index = 0; index < type->count; index++) {
@@ -102,6 +107,7 @@ static bool cell__write_object(cell__encoder e, const cell__type *type, const ch
         cell__put_text(e.out, field->name.data, field->name.length);
         if (!cell__write_field(e, field, value)) return cell__at_key(e.refusal, field->name.data, field->name.length);
     }
+    if (carried) cell__append(e.out, carried->entries, carried->length);
     if (!type->others || others.count == 0) return true;
     size_t start = e.out->length;
     if (!cell__write_entries(e, type->others->type, others)) return false;
@@ -223,16 +229,17 @@ static bool cell__write(cell__encoder e, const cell__type *type, const char *val
 }
 
 // Appends a value to a buffer.
-static bool cell__encode(cell__buffer *out, const cell__type *type, const void *value, cell__refusal *refusal) {
+static bool cell__encode(cell__buffer *out, const cell__type *type, const void *value, const char *service,
+                         cell__refusal *refusal) {
     refusal->is_out_of_memory = false;
-    return cell__write((cell__encoder){out, refusal, 0}, type, value) &&
+    return cell__write((cell__encoder){out, refusal, 0, service}, type, value) &&
            (!out->has_failed || cell__lack_memory(refusal));
 }
 
 // Appends the arguments of a call. There is a pointer for each parameter, NULL where an argument is absent or null.
 static bool cell__encode_arguments(cell__buffer *out, const cell__field *params, size_t count, const void *const *args,
-                                   cell__refusal *refusal) {
-    cell__encoder e = {out, refusal, 0};
+                                   const char *service, cell__refusal *refusal) {
+    cell__encoder e = {out, refusal, 0, service};
     cell__items rest = {0};
     refusal->is_out_of_memory = false;
     const cell__field *spread = count > 0 && params[count - 1].flags & CELL__REST ? &params[--count] : NULL;

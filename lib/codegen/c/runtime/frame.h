@@ -65,7 +65,7 @@ static void cell__put_frame_header(cell__buffer *out, cell__header header) {
 // A payload without a type in the schema, for `cell_free`. NULL if it is no value. Only a lack of memory fails.
 static cell_error *cell__decode_unknown(const uint8_t *payload, size_t length, cell_value **value) {
     cell__refusal refusal;
-    *value = cell__decode(payload, length, &cell__unknown, &refusal);
+    *value = cell__decode(payload, length, &cell__unknown, NULL, &refusal);
     return refusal.is_out_of_memory ? CELL__NO_MEMORY : NULL;
 }
 

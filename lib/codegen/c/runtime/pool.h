@@ -7,6 +7,8 @@
 // What the generator knows of a service.
 typedef struct cell__service {
     const char *name, *species;
+    // The fingerprint of the names of the parameters, which may have changed places within a species.
+    const char *positions;
     size_t method_count;
     // The end of the payload of `negotiate`, for every method.
     cell_bytes types;

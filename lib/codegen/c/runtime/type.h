@@ -99,7 +99,17 @@ struct cell__type {
     // The map of an object's further properties, or the list of a tuple's rest.
     const cell__field *others;
     const cell__choice *choice;
+    // Of an object that keeps its undeclared properties: the offset of its pointer to a `cell__carried`.
+    bool is_carrier;
+    size_t carried;
 };
+
+// The fields of a record that a newer release has added. They go back to the service that sent them, and nowhere else.
+typedef struct cell__carried {
+    const char *service;
+    size_t count, length;
+    uint8_t entries[];
+} cell__carried;
 
 // The layout of every list and map. It is copied from and to them, since their types differ.
 typedef struct cell__items {

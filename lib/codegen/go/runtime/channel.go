@@ -22,6 +22,8 @@ type channel struct {
 	locator
 	// types is the named types of the schema document, as MessagePack.
 	types string
+	// positions is the fingerprint of the names of the schema's parameters.
+	positions string
 
 	current atomic.Pointer[connection]
 	// dialing holds a token while a caller connects.
@@ -35,8 +37,9 @@ type channel struct {
 	connections []*connection
 }
 
-func newChannel(service, species, types string, options []ClientOption) *channel {
+func newChannel(service, species, types, positions string, options []ClientOption) *channel {
 	ch := &channel{locator: locator{service: service, species: species}, types: types, dialing: make(chan struct{}, 1)}
+	ch.positions = positions
 	ch.life, ch.end = context.WithCancelCause(context.Background())
 	for _, option := range options {
 		option(&ch.locator)

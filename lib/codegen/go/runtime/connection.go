@@ -23,6 +23,7 @@ type connection struct {
 
 	// The server's hello sets these before the connection is shared.
 	species         string
+	positions       string
 	messageBytesMax int
 	// slots holds a token for each call in flight, as many as the server allows.
 	slots chan struct{}

@@ -40,6 +40,7 @@ func (c *connection) greet(ctx context.Context) *CellError {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.species, _ = hello["species"].(string)
+	c.positions, _ = hello["positions"].(string)
 	if limit, _ := hello["messageBytesMax"].(float64); limit >= 1 {
 		c.messageBytesMax = int(min(limit, 1<<31-1))
 	}

@@ -19,7 +19,7 @@ type invocation struct {
 
 // prepare encodes the arguments. The caller may change them afterwards.
 func (ch *channel) prepare(m *method, items upload, write func(*elements)) invocation {
-	arguments, misfit := packArguments(write)
+	arguments, misfit := packArguments(ch.service, write)
 	if misfit != nil {
 		misfit = newError(misfit.Code, "%s: %s", m.calling(ch.service), misfit.Message).unstarted()
 	}
@@ -104,7 +104,8 @@ func (in invocation) begin(ctx context.Context) (*call, []byte, *CellError) {
 
 func (in invocation) open(ctx context.Context, link *connection) (opened *call, err *CellError) {
 	index := in.method.index
-	if link.species != in.channel.species {
+	// Parameters may have changed places within a species.
+	if link.species != in.channel.species || link.positions != "" && link.positions != in.channel.positions {
 		if index, err = link.negotiate(ctx, in.method, in.channel.types); err != nil {
 			return nil, err
 		}
@@ -117,7 +118,10 @@ func (in invocation) open(ctx context.Context, link *connection) (opened *call, 
 
 // unpackAnswer reads a result or an item. One that is not of its type is the server's fault.
 func unpackAnswer[T any](c *call, payload []byte, place string, read func(*reader) T) (T, *CellError) {
-	value, err := unpack(payload, place, read)
+	value, err := unpack(payload, place, func(r *reader) T {
+		r.service = c.connection.service
+		return read(r)
+	})
 	if err != nil {
 		err = newError(ErrInternal, "%s: the answer does not fit its type: %s", c.what(), err.Message)
 	}

@@ -55,7 +55,11 @@ func jsonable(value reflect.Value) any {
 }
 
 func jsonableStruct(value reflect.Value) any {
-	fields := make([]reflect.StructField, value.NumField())
+	count := value.NumField()
+	if count > 0 && value.Type().Field(count-1).Type == reflect.TypeFor[carriedFields]() {
+		count--
+	}
+	fields := make([]reflect.StructField, count)
 	for index := range fields {
 		field := value.Type().Field(index)
 		if !field.IsExported() || field.Anonymous && len(fields) > 1 {

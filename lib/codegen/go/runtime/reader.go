@@ -15,6 +15,8 @@ const elementsMax = 2 << 20
 // reader reads MessagePack.
 type reader struct {
 	trail
+	// service is the sender.
+	service  string
 	bytes    []byte
 	position int
 	elements int

@@ -29,7 +29,7 @@ func newLayout(text string, isOpen bool, fields []field) *layout {
 }
 
 // object reads a map. It calls read with the index of each declared property, and with -1 for any other of an open layout.
-func (r *reader) object(l *layout, read func(index int)) {
+func (r *reader) object(l *layout, read func(index int)) (skipped skippedEntries) {
 	var few [32]bool
 	seen := few[:]
 	if len(l.fields) > len(few) {
@@ -38,9 +38,13 @@ func (r *reader) object(l *layout, read func(index int)) {
 	index := -1
 	for range r.begin(rowMap, l.text) {
 		r.atKey(nil)
+		start := r.position
 		key := r.expect(rowString, "a string as key").body
 		if index = l.find(key, index+1); index < 0 {
 			r.otherProperty(l, r.text(key), read)
+			if !l.isOpen {
+				skipped = skippedEntries{append(skipped.bytes, r.bytes[start:r.position]...), skipped.count + 1}
+			}
 			continue
 		}
 		if seen[index] {
@@ -57,6 +61,7 @@ func (r *reader) object(l *layout, read func(index int)) {
 		}
 	}
 	r.leave()
+	return skipped
 }
 
 // find returns the index of a property, or -1. Properties mostly come in their declared order.
@@ -166,9 +171,9 @@ func writeRestElements[T any](e *elements, values []T, write func(*writer, T)) {
 }
 
 // packArguments encodes the arguments of a call.
-func packArguments(write func(*elements)) ([]byte, *CellError) {
+func packArguments(service string, write func(*elements)) ([]byte, *CellError) {
 	return pack(write, "args", func(w *writer, write func(*elements)) {
-		w.freeLevels = 1
+		w.service, w.freeLevels = service, 1
 		arguments := w.beginElements()
 		write(&arguments)
 		arguments.endList()

@@ -50,7 +50,10 @@ func (c *call) packItem(cause error, write func(*writer)) ([]byte, *CellError) {
 		}
 		return nil, newError(code, "%s: the stream parameter has failed: %v", c.what(), cause).causedBy(cause)
 	}
-	payload, err := pack(write, "item", func(w *writer, write func(*writer)) { write(w) })
+	payload, err := pack(write, "item", func(w *writer, write func(*writer)) {
+		w.service = c.connection.service
+		write(w)
+	})
 	if err != nil {
 		return nil, newError(err.Code, "%s: %s", c.what(), err.Message)
 	}

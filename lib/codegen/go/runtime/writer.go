@@ -15,7 +15,9 @@ const dateMillisecondsMax = 8_640_000_000_000_000
 // writer writes MessagePack.
 type writer struct {
 	trail
-	bytes []byte
+	// service is the receiver.
+	service string
+	bytes   []byte
 }
 
 // pack encodes one value. Its error is INVALID_ARGUMENT and begins with the place.

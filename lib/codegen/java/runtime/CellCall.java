@@ -23,7 +23,7 @@ final class CellCall {
   long requestEnd;
 
   private final Object lock;
-  private final String service;
+  final String service;
 
   /** Null for a call of the protocol's own, which has one attempt. */
   private CellRetries retries;
@@ -282,7 +282,7 @@ final class CellCall {
   /** Reads a result or an item. One that is not of its type is the server's fault. */
   <T> T decode(WireCodec<T> codec, byte[] payload, String place) {
     try {
-      return codec.unpack(payload, place);
+      return codec.unpack(payload, place, service);
     } catch (CellError misfit) {
       throw new CellError(
           CellError.Code.INTERNAL,

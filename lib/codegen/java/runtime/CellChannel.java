@@ -28,13 +28,15 @@ final class CellChannel {
   private Future<?> dialing;
   private boolean isClosed;
 
-  CellChannel(CellOptions options, String service, String species, byte[] types) {
+  CellChannel(
+      CellOptions options, String service, String species, String positions, byte[] types) {
     locator =
         new CellLocator(
             lock,
             options.home(),
             inStage(inApp(Objects.requireNonNullElse(options.service(), service))),
             species,
+            positions,
             types);
     // A connection refers to its channel only through open calls, so the cleaner ends no call.
     AtomicReference<CellConnection> last = current;
@@ -115,7 +117,7 @@ final class CellChannel {
   private CellCall start(CellSignature<?> signature, Duration timeout, Object[] values) {
     byte[] arguments;
     try {
-      arguments = signature.pack(values);
+      arguments = signature.pack(values, locator.service);
     } catch (CellError misfit) {
       throw new CellError(misfit.code(), what(signature) + ": " + misfit.getMessage()).unstarted();
     }

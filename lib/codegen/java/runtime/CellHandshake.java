@@ -35,7 +35,7 @@ final class CellHandshake {
   }
 
   /** Says hello and waits for the answer. The lock is not held. */
-  void greet(String species) {
+  void greet(String species, String positions) {
     Map<?, ?> hello;
     try {
       hello =
@@ -57,7 +57,9 @@ final class CellHandshake {
               + ". Generate this client again");
     }
     synchronized (connection.lock) {
-      isSameSpecies = species.equals(hello.get("species"));
+      // Parameters may have changed places within a species.
+      boolean hasMoved = hello.get("positions") instanceof String found && !found.equals(positions);
+      isSameSpecies = species.equals(hello.get("species")) && !hasMoved;
       messageBytesMax = limitOf(hello.get("messageBytesMax"), messageBytesMax);
       callsMax = limitOf(hello.get("connectionCallsMax"), callsMax);
     }

@@ -50,14 +50,17 @@ final class CellLocator {
   private final Object lock;
   private final Path home;
   private final String species;
+  private final String positions;
   private final byte[] types;
 
   /** Without a home it is the one that the environment names. */
-  CellLocator(Object lock, Path home, String service, String species, byte[] types) {
+  CellLocator(
+      Object lock, Path home, String service, String species, String positions, byte[] types) {
     this.lock = lock;
     this.home = home;
     this.service = service;
     this.species = species;
+    this.positions = positions;
     this.types = types;
   }
 
@@ -78,7 +81,7 @@ final class CellLocator {
           .causedBy(failure);
     }
     try {
-      connection.handshake.greet(species);
+      connection.handshake.greet(species, positions);
       return connection;
     } catch (CellError error) {
       connection.end(null);

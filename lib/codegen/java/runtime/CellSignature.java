@@ -4,8 +4,8 @@ import java.util.List;
 /** A method with the codecs of its parameters and its result. */
 record CellSignature<T>(CellMethod method, WireCodec<T> result, List<WireField> params) {
   /** Encodes the arguments, one value for each parameter. That of a rest parameter is an array. */
-  byte[] pack(Object[] values) {
-    return new WireWriter("args", 1)
+  byte[] pack(Object[] values, String service) {
+    return new WireWriter("args", 1, service)
         .pack(writer -> WireStruct.writeElements(writer, params, index -> values[index]));
   }
 

@@ -65,7 +65,7 @@ final class CellUpload<T> {
     }
     try {
       while (items.hasNext()) {
-        byte[] item = codec.pack(items.next(), call.what() + ": item");
+        byte[] item = codec.pack(items.next(), call.what() + ": item", call.service);
         if (item.length > attempt.handshake.messageBytesMax) {
           throw CellError.tooLarge(
               call.what() + ": an item", item.length, attempt.handshake.messageBytesMax);

@@ -29,12 +29,23 @@ record WireCodec<T>(
 
   /** Encodes a whole message. Throws INVALID_ARGUMENT, whose message begins with the place. */
   byte[] pack(T value, String place) {
-    return new WireWriter(place, 0).pack(writer -> write(writer, value));
+    return pack(value, place, null);
+  }
+
+  /** Encodes a message for a service, with the fields that its records carry for it. */
+  byte[] pack(T value, String place, String service) {
+    return new WireWriter(place, 0, service).pack(writer -> write(writer, value));
   }
 
   /** Decodes a whole message. Throws INVALID_ARGUMENT, whose message begins with the place. */
   T unpack(byte[] bytes, String place) {
+    return unpack(bytes, place, null);
+  }
+
+  /** Decodes a message of a service, whose records carry its further fields. */
+  T unpack(byte[] bytes, String place, String service) {
     WireReader reader = new WireReader(bytes, place);
+    reader.service = service;
     try {
       T value = read(reader);
       if (reader.position < bytes.length) {

@@ -27,6 +27,7 @@ final class WireStruct<T> {
   private final Map<String, Integer> indexes = new HashMap<>();
 
   private WireField rest;
+  private boolean isCarrier;
 
   WireStruct(String text, Function<WireValues, T> constructor) {
     this.text = text;
@@ -51,6 +52,12 @@ final class WireStruct<T> {
 
   WireCodec<T> asObject() {
     return new WireCodec<>(text, false, this::writeObject, this::readObject);
+  }
+
+  /** As {@code asObject}, for a record that takes its undeclared properties back to their sender. */
+  WireCodec<T> asCarrier() {
+    isCarrier = true;
+    return asObject();
   }
 
   WireCodec<T> asTuple() {
@@ -84,14 +91,16 @@ final class WireStruct<T> {
       count +=
           WireCodecs.writeEntries(writer, extra, WireCodecs.PROPERTY_NAME.erased(), rest.codec());
     }
-    writer.endMap(start, count);
+    writer.endMap(start, isCarrier ? count + WireCarried.write(writer, value) : count);
   }
 
   private T readObject(WireReader reader) {
     Object[] values = new Object[fields.size()];
     boolean[] seen = new boolean[indexes.size()];
     Map<String, Object> extra = rest == null ? null : new LinkedHashMap<>();
+    WireCarried carried = null;
     for (int left = reader.begin(WireRow.MAP, text); left > 0; left--) {
+      int start = reader.position;
       reader.atKey(null);
       String name = WireCodecs.PROPERTY_NAME.read(reader);
       Integer index = indexes.get(name);
@@ -107,6 +116,10 @@ final class WireStruct<T> {
         extra.put(name, rest.read(reader));
       } else {
         reader.skip();
+        if (isCarrier && reader.service != null) {
+          carried = carried == null ? new WireCarried(reader.service) : carried;
+          carried.add(reader, start);
+        }
       }
     }
     for (int index = 0; index < seen.length; index++) {
@@ -115,7 +128,8 @@ final class WireStruct<T> {
         values[index] = fields.get(index).missing(reader);
       }
     }
-    return construct(reader, values, extra);
+    T record = construct(reader, values, extra);
+    return carried == null ? record : carried.attach(record);
   }
 
   private T construct(WireReader reader, Object[] values, Object others) {

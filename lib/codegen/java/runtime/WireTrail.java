@@ -24,6 +24,9 @@ abstract class WireTrail {
     }
   }
 
+  /** The sender or the receiver; null for a message of the protocol itself. */
+  String service;
+
   int depth;
   private final String root;
   private final int depthMax;

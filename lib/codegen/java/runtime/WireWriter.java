@@ -12,8 +12,9 @@ final class WireWriter extends WireTrail {
   private byte[] bytes = new byte[64];
   private int length;
 
-  WireWriter(String root, int freeLevels) {
+  WireWriter(String root, int freeLevels, String service) {
     super(root, freeLevels);
+    this.service = service;
   }
 
   /**
@@ -110,7 +111,7 @@ final class WireWriter extends WireTrail {
     append(content);
   }
 
-  private void append(byte[] content) {
+  void append(byte[] content) {
     reserve(content.length);
     System.arraycopy(content, 0, bytes, length, content.length);
     length += content.length;

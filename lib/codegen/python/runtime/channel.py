@@ -71,6 +71,8 @@ class _Channel:
 
     def __init__(self, run: str, service: str, species: str, types: str) -> None:
         self.run, self.service, self.species, self.types = run, service, species, types
+        #: The fingerprint of the names of the parameters, which may have changed places within a species.
+        self.positions = ""
         self.lock = threading.Lock()
         #: The newest is last. The others finish their calls.
         self.connections: list[_Connection] = []
@@ -121,7 +123,7 @@ class _Channel:
             await self.sleep(pause)
 
     async def begin(self, connection: _Connection, method: _Method[Any], args: bytearray, deadline: float) -> _Call:
-        index = method.index if connection.species == self.species else connection.indexes.get(method.name)
+        index = method.index if connection.is_same_schema else connection.indexes.get(method.name)
         if index is None:
             question = connection.ask(method.name, _NEGOTIATE, lambda: bytes.fromhex(method.negotiation + self.types))
             index = (await self.answer_to(connection, question, deadline)).get("method")
@@ -135,7 +137,7 @@ class _Channel:
     async def first_answer(self, connection: _Connection, call: _Call, method: _Method[Any], items: Any) -> None:
         try:
             if method.is_stream or items is not None:
-                connection.attend(call, items, method.encode_item)
+                connection.attend(call, items, lambda item: method.encode_item(item, self.service))
             if not await connection.wait(call, call.has_news, call.deadline):
                 connection.cancel(call, self.late(method))
         except BaseException:
@@ -166,6 +168,8 @@ class _Channel:
                 raise _unstarted("FAILED_PRECONDITION", f"{message}. Generate the client again")
             connection.calls_max = _limit(hello.get("connectionCallsMax"), connection.calls_max)
             connection.message_bytes_max = _limit(hello.get("messageBytesMax"), connection.message_bytes_max)
+            has_same_positions = hello.get("positions", self.positions) == self.positions
+            connection.is_same_schema = has_same_positions and hello.get("species") == self.species
             connection.species, self.was_reached = str(hello.get("species")), True
         return connection
 

@@ -6,6 +6,7 @@ import os
 import time
 from typing import Any, ClassVar, Generic, Self
 
+from .carried import _Carried
 from .channel import _Channel
 from .connection import _Call, _Connection
 from .errors import CellError
@@ -15,8 +16,10 @@ from .sockets import _SERVICE_NAME, _in_app, _in_stage, _run_folder
 
 class _Client:
     _channel_class: ClassVar[type[_Channel]]
-    #: The service's name, its species, and its types for negotiation.
-    _schema: ClassVar[tuple[str, str, str]]
+    #: The service's name, its species, its types for negotiation, and the fingerprint of its positions.
+    _schema: ClassVar[tuple[str, str, str, str]]
+    #: What the keywords of one call carry.
+    _carried: _Carried | None = None
 
     def __init__(
         self, *, service: str | None = None, home: str | os.PathLike[str] | None = None, timeout: float | None = None
@@ -26,12 +29,13 @@ class _Client:
         `service` is the name under which the service runs, if that is not the schema's. `home` replaces $CELL_HOME.
         `timeout` is how many seconds each call may take; without it only the server's limit holds.
         """
-        name, species, types = self._schema
+        name, species, types, positions = self._schema
         if service is not None and not _SERVICE_NAME.fullmatch(service):
             raise CellError(
                 "INVALID_ARGUMENT", f"expected a name of lower-case letters, digits and -, found {service!r}"
             )
         self._channel = self._channel_class(_run_folder(home), _in_stage(_in_app(service or name)), species, types)
+        self._channel.positions = positions
         self._timeout = _checked_timeout(timeout)
 
     def with_timeout(self, seconds: float | None) -> Self:
@@ -43,9 +47,14 @@ class _Client:
     def _deadline(self) -> float:
         return time.monotonic() + self._timeout
 
+    def _encode(self, method: _Method[Any], args: tuple[Any, ...], items: Any) -> bytearray:
+        if self._carried is not None and isinstance(args[0], dict):
+            args = (self._carried.attach(args[0]),)
+        return method.encode_args(args, items, self._channel.service)
+
     async def _result(self, method: _Method[_Result], args: tuple[Any, ...], items: Any) -> _Result:
-        _, call = await self._channel.open(method, method.encode_args(args, items), items, self._deadline())
-        return method.decode(call.payloads[0])
+        _, call = await self._channel.open(method, self._encode(method, args, items), items, self._deadline())
+        return method.decode(call.payloads[0], self._channel.service)
 
     async def _connect(self) -> None:
         await self._channel.open(None, bytearray(), None, self._deadline())
@@ -67,7 +76,7 @@ class _Stream(Generic[_Result]):
 
     def __init__(self, client: _Client, method: _Method[_Result], args: tuple[Any, ...], items: Any) -> None:
         self._channel, self._deadline = client._channel, client._deadline()
-        self._method, self._args, self._items = method, method.encode_args(args, items), items
+        self._method, self._args, self._items = method, client._encode(method, args, items), items
 
     async def _next(self) -> tuple[_Result] | None:
         """The next item, or None at the end."""
@@ -84,7 +93,7 @@ class _Stream(Generic[_Result]):
             if not call.is_over and time.monotonic() >= self._deadline:
                 raise self._channel.late(self._method)
             if call.payloads:
-                return (self._method.decode(connection.take(call)),)
+                return (self._method.decode(connection.take(call), self._channel.service),)
             if call.error is not None and not self._is_over:
                 raise call.error
             return None

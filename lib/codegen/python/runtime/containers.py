@@ -4,6 +4,7 @@ import enum
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
+from .carried import _Carried, _carried_by, _pack_plain
 from .errors import _Mismatch
 from .packing import _NIL, _pack_list_header, _pack_map_header, _pack_text
 from .scalars import _STRING, _Message, _shown, _Type
@@ -151,7 +152,8 @@ class _Object(_Container):
                 # A misspelt key would be lost in silence.
                 raise _Mismatch(f"expected only the keys of {self.text}, found {_shown(next(iter(others)))}")
             present = [field for field in self.fields if not field.is_absent(value.get(field.name, MISSING))]
-        _pack_map_header(out, len(present) + len(others))
+        carried = self.carried(value, message) if _Carried.exists else _NO_ENTRIES
+        _pack_map_header(out, len(present) + len(others) + len(carried))
         for field in present:
             out += self.keys[field.name]
             try:
@@ -160,6 +162,16 @@ class _Object(_Container):
                 raise mismatch.within(field.name) from None
         if self.others is not None:
             self.others.write_entries(others, out, depth, message)
+        for name, part in carried.items():
+            _pack_text(out, name)
+            _pack_plain(out, part)
+
+    def carried(self, value: Mapping[Any, Any], message: _Message) -> Mapping[Any, Any]:
+        """The entries that a record takes back to their sender. The caller decides about the declared ones."""
+        carried = _carried_by(value)
+        if carried is None or carried.service != message.service or self.others is not None:
+            return _NO_ENTRIES
+        return self.undeclared(carried.entries)
 
     def read(self, value: Any, depth: int, message: _Message) -> Any:
         if type(value) is not dict or depth == _DEPTH_MAX:
@@ -181,6 +193,8 @@ class _Object(_Container):
                 raise _Mismatch(_PROTO)
             elif not all(type(key) is str for key in value):
                 raise _Mismatch("expected strings as keys, found another")
+            elif message.service is not None and (unknown := self.undeclared(value)):
+                return _Carried(message.service, unknown).attach(entries)
         return entries
 
     def undeclared(self, value: Mapping[Any, Any]) -> dict[Any, Any]:

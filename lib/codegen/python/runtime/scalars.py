@@ -18,13 +18,13 @@ _SHOWN_LENGTH_MAX = 40
 
 
 class _Message:
-    """What the unions of one message share."""
+    """What the parts of one message share. `service` is its sender or its receiver."""
 
-    __slots__ = ("knows_widths", "tries_left")
+    __slots__ = ("knows_widths", "service", "tries_left")
 
-    def __init__(self, size: int = 0, knows_widths: bool = True) -> None:
+    def __init__(self, size: int = 0, knows_widths: bool = True, service: str | None = None) -> None:
         self.tries_left = _FAILED_TRIES_MAX + size
-        self.knows_widths = knows_widths
+        self.knows_widths, self.service = knows_widths, service
 
 
 class _Type:
@@ -46,14 +46,14 @@ class _Type:
     def refuse(self, value: Any) -> _Mismatch:
         return _Mismatch(value.problem if type(value) is _Broken else f"expected {self.text}, found {_shown(value)}")
 
-    def decode(self, data: bytes) -> Any:
+    def decode(self, data: bytes, service: str | None = None) -> Any:
         """The value of a whole message. Only `_unpack` decides that one is refused, so both ways end alike."""
         if _unpack_quickly is not None:
             try:
-                return self.read(_unpack_quickly(data), 0, _Message(len(data), knows_widths=False))
+                return self.read(_unpack_quickly(data), 0, _Message(len(data), knows_widths=False, service=service))
             except (_Mismatch, ValueError, OverflowError, LookupError):
                 pass
-        return self.read(_unpack(data), 0, _Message(len(data)))
+        return self.read(_unpack(data), 0, _Message(len(data), service=service))
 
 
 def _shown(value: Any) -> str:

@@ -82,12 +82,15 @@ pub struct Stream<T> {
     owner: Owner,
     timeout: Option<Duration>,
     callee: Callee,
-    decode: fn(&[u8]) -> Checked<T>,
+    decode: Decode<T>,
     progress: Progress,
 }
 
+/// Reads an item that the service has sent.
+type Decode<T> = fn(Option<&str>, &[u8]) -> Checked<T>;
+
 impl<T> Stream<T> {
-    pub(super) fn new(timeout: Option<Duration>, request: Request, decode: fn(&[u8]) -> Checked<T>) -> Self {
+    pub(super) fn new(timeout: Option<Duration>, request: Request, decode: Decode<T>) -> Self {
         Self {
             owner: request.dialer.owner,
             timeout,
@@ -126,7 +129,8 @@ impl<T> Stream<T> {
         self.progress = Progress::Over;
         let item = answer.and_then(|(exchange, payload)| {
             let Some(payload) = payload else { return Ok(None) };
-            let item = (self.decode)(&payload).map_err(|refusal| self.callee.misfit("item", &refusal))?;
+            let item = (self.decode)(Some(self.callee.service()), &payload);
+            let item = item.map_err(|refusal| self.callee.misfit("item", &refusal))?;
             self.progress = Progress::Open(exchange);
             Ok(Some(item))
         });

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::call::{Call, Stream};
-use super::codec::{decode, encode, Codec};
+use super::codec::{decode_from, encode_for, Codec};
 use super::connection::{Method, Service};
 use super::dialer::Dialer;
 use super::error::CellError;
@@ -27,17 +27,14 @@ pub struct ClientOptions {
     pub timeout: Option<Duration>,
 }
 
-/// The arguments of a call as MessagePack, and the items of its stream parameter.
-pub struct Arguments(Checked<Vec<u8>>, Option<Upload>);
+/// The arguments of a call as MessagePack, the items of its stream parameter, and the service that gets them.
+pub struct Arguments(Checked<Vec<u8>>, Option<Upload>, Arc<str>);
 
 impl Arguments {
-    pub fn new(write: impl FnOnce(&mut Elements<'_>) -> Checked<()>) -> Self {
-        let mut w = Writer::for_arguments();
-        Self(Elements::write(&mut w, write).map(|()| w.bytes), None)
-    }
-
     pub fn with_items<C: Codec + 'static>(self, items: impl IntoIterator<Item = C::Value> + Send + 'static) -> Self {
-        Self(self.0, Some(Box::new(|send| _ = items.into_iter().all(|item| send(encode::<C>(item.borrow()))))))
+        let service = self.2.clone();
+        let encode = move |item: C::Value| encode_for::<C>(Some(service.clone()), item.borrow());
+        Self(self.0, Some(Box::new(|send| _ = items.into_iter().map(encode).all(send))), self.2)
     }
 }
 
@@ -64,17 +61,25 @@ fn in_stage(service: String) -> String {
 #[derive(Clone)]
 pub struct Client {
     dialer: Arc<Dialer>,
+    name: Arc<str>,
     timeout: Option<Duration>,
 }
 
 impl Client {
     pub fn new(service: &'static Service, options: ClientOptions) -> Self {
         let name = in_stage(in_app(options.service.unwrap_or_else(|| service.name.to_owned())));
-        Self { dialer: Arc::new(Dialer::new(service, name, options.home)), timeout: options.timeout }
+        let dialer = Arc::new(Dialer::new(service, name, options.home));
+        Self { name: dialer.name.as_str().into(), dialer, timeout: options.timeout }
     }
 
     pub fn with_timeout(&self, timeout: Duration) -> Self {
-        Self { dialer: self.dialer.clone(), timeout: Some(timeout) }
+        Self { timeout: Some(timeout), ..self.clone() }
+    }
+
+    pub fn arguments(&self, write: impl FnOnce(&mut Elements<'_>) -> Checked<()>) -> Arguments {
+        let mut w = Writer::for_arguments();
+        w.service = Some(self.name.clone());
+        Arguments(Elements::write(&mut w, write).map(|()| w.bytes), None, self.name.clone())
     }
 
     pub fn connect(&self) -> Call<()> {
@@ -93,15 +98,16 @@ impl Client {
         Call::new(self.dialer.owner, self.timeout, |deadline| async move {
             let callee = request.callee();
             let (_, result) = request.send(deadline).await?;
-            decode::<C>(&result.unwrap_or_default()).map_err(|refusal| callee.misfit("result", &refusal))
+            decode_from::<C>(Some(callee.service()), &result.unwrap_or_default())
+                .map_err(|refusal| callee.misfit("result", &refusal))
         })
     }
 
     pub fn stream<C: Codec>(&self, method: &'static Method, arguments: Arguments) -> Stream<C::Value> {
-        Stream::new(self.timeout, self.request(method, arguments), decode::<C>)
+        Stream::new(self.timeout, self.request(method, arguments), decode_from::<C>)
     }
 
-    fn request(&self, method: &'static Method, Arguments(args, upload): Arguments) -> Request {
+    fn request(&self, method: &'static Method, Arguments(args, upload, _): Arguments) -> Request {
         Request { dialer: self.dialer.clone(), method, args, upload }
     }
 }

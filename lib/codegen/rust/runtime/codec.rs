@@ -3,6 +3,7 @@
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, HashSet};
 use std::marker::PhantomData;
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use super::msgpack::{utf8, Reader, Token, Writer, DATE_MS_MAX};
@@ -24,14 +25,26 @@ pub trait Codec {
 }
 
 pub fn encode<C: Codec>(value: &C::View) -> Checked<Vec<u8>> {
+    encode_for::<C>(None, value)
+}
+
+/// Writes a value with the fields that it carries for the service.
+pub fn encode_for<C: Codec>(service: Option<Arc<str>>, value: &C::View) -> Checked<Vec<u8>> {
     let mut w = Writer::default();
+    w.service = service;
     C::write(&mut w, value)?;
     Ok(w.bytes)
 }
 
 /// Reads a message that is one value.
 pub fn decode<C: Codec>(message: &[u8]) -> Checked<C::Value> {
+    decode_from::<C>(None, message)
+}
+
+/// Reads a message, whose records carry the service's further fields.
+pub fn decode_from<C: Codec>(service: Option<&str>, message: &[u8]) -> Checked<C::Value> {
     let mut r = Reader::new(message);
+    r.service = service;
     let value = C::read(&mut r)?;
     match r.rest.len() {
         0 => Ok(value),

@@ -26,6 +26,8 @@ const METADATA_START: &[u8] = b"\x81\xa8deadline";
 pub struct Service {
     pub name: &'static str,
     pub species: &'static str,
+    /// The fingerprint of the names of the parameters, which may have changed places within a species.
+    pub positions: &'static str,
     /// The end of the payload of `negotiate`, for every method.
     pub types: &'static [u8],
 }
@@ -81,6 +83,7 @@ impl Deadline {
 
 struct Hello {
     species: String,
+    positions: Option<String>,
     message_bytes_max: usize,
     calls_max: usize,
 }
@@ -124,6 +127,7 @@ impl Connection {
         }
         self.hello.get_or_init(|| Hello {
             species: hello.get("species").and_then(Value::as_str).unwrap_or_default().to_owned(),
+            positions: hello.get("positions").and_then(Value::as_str).map(str::to_owned),
             message_bytes_max: number("messageBytesMax").map_or(MESSAGE_BYTES_MAX, |bytes| bytes as usize),
             calls_max: number("connectionCallsMax").map_or(usize::MAX, |calls| (calls as usize).max(1)),
         });
@@ -132,7 +136,8 @@ impl Connection {
 
     /// The index of a method at this server. A server of another species is asked whether the method fits.
     pub async fn index_of(self: &Arc<Self>, service: &Service, method: &Method, deadline: Deadline) -> Result<u16> {
-        if self.hello.get().is_some_and(|hello| hello.species == service.species) {
+        let has_same_positions = |hello: &Hello| hello.positions.iter().all(|found| found == service.positions);
+        if self.hello.get().is_some_and(|hello| hello.species == service.species && has_same_positions(hello)) {
             return Ok(method.index);
         }
         let known = || lock(&self.negotiated).get(&method.index).copied();

@@ -17,7 +17,7 @@ use super::waiting::{lock, offload, Turns};
 const VANISHED_MAX: Duration = Duration::from_secs(2);
 
 /// The node agent has no species that a client could know, so its method is always negotiated.
-const AGENT_SERVICE: Service = Service { name: AGENT, species: "", types: b"\x80" };
+const AGENT_SERVICE: Service = Service { name: AGENT, species: "", positions: "", types: b"\x80" };
 const REACH: Method = Method {
     name: "reach",
     index: 0,

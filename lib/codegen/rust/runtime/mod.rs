@@ -6,6 +6,7 @@
 
 mod absence;
 mod call;
+mod carried;
 mod client;
 mod codec;
 mod connection;
@@ -27,6 +28,7 @@ mod variants;
 mod waiting;
 
 pub use self::call::{Call, Stream};
+pub use self::carried::{carry, Carried};
 pub use self::client::{Arguments, Client, ClientOptions};
 pub use self::codec::{decode, encode, Bytes, Codec, Key, Nullable, Pairs};
 pub use self::connection::{Method, Service};

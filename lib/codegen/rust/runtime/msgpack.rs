@@ -1,6 +1,7 @@
 //! MessagePack, as far as the protocol uses it.
 
 use std::fmt;
+use std::sync::Arc;
 
 use super::refusal::{show_text, Checked, Refusal};
 
@@ -23,13 +24,15 @@ fn check_level(level: isize) -> Checked<()> {
 #[derive(Default)]
 pub struct Writer {
     pub bytes: Vec<u8>,
+    /// The receiver.
+    pub service: Option<Arc<str>>,
     level: isize,
 }
 
 impl Writer {
     /// The list of the arguments does not count as a level.
     pub fn for_arguments() -> Self {
-        Self { bytes: Vec::with_capacity(64), level: -1 }
+        Self { bytes: Vec::with_capacity(64), service: None, level: -1 }
     }
 
     fn put(&mut self, lead: u8, rest: &[u8]) {
@@ -210,12 +213,15 @@ pub struct Reader<'a> {
     pub rest: &'a [u8],
     pub elements_left: usize,
     pub tries_left: usize,
+    /// The sender.
+    pub service: Option<&'a str>,
     level: isize,
 }
 
 impl<'a> Reader<'a> {
     pub fn new(message: &'a [u8]) -> Self {
-        Self { rest: message, elements_left: ELEMENTS_MAX, tries_left: TRIES_MAX + message.len(), level: 0 }
+        let tries_left = TRIES_MAX + message.len();
+        Self { rest: message, elements_left: ELEMENTS_MAX, tries_left, service: None, level: 0 }
     }
 
     /// Refuses `count` things of `bytes_each` if the message is too short for them.

@@ -3,6 +3,7 @@
 use std::borrow::Borrow;
 use std::collections::BTreeMap;
 
+use super::carried::{write_carried, Carried};
 use super::codec::{read_str, Codec};
 use super::literal::Literal;
 use super::msgpack::{Reader, Writer};
@@ -38,6 +39,10 @@ impl Properties<'_> {
 
     pub fn literal(&mut self, key: &str, literal: Literal) -> Checked<()> {
         literal.write(self.key(key))
+    }
+
+    pub fn carried(&mut self, carried: &Carried) {
+        self.count += write_carried(self.w, carried);
     }
 
     /// The properties of an index signature. None may have the name of a declared one.

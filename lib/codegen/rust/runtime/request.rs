@@ -37,6 +37,10 @@ pub struct Request {
 pub struct Callee(Arc<Dialer>, &'static Method);
 
 impl Callee {
+    pub fn service(&self) -> &str {
+        &self.0.name
+    }
+
     fn invalid(&self, root: &str, refusal: &Refusal) -> CellError {
         let message = format!("calling {}.{}: {}", self.0.name, self.1.name, refusal.describe(root));
         CellError::new(Code::InvalidArgument, message)

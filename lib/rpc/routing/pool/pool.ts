@@ -177,7 +177,8 @@ export class Pool {
 
   /** Records that the caller's signature of `method` is incompatible with the schema behind `connection`. */
   noteMismatch(connection: PooledConnection, method: string): void {
-    this.#mismatches.add(connection.species, method);
+    // Within the caller's own species only a moved parameter misfits, and the species' next release may fit again.
+    if (connection.species !== this.options.pinned) this.#mismatches.add(connection.species, method);
   }
 
   /** Cancels what is in flight; nothing is picked or connected any more. */

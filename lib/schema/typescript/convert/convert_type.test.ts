@@ -109,7 +109,7 @@ test("arrays and readonly arrays are the same", async () => {
 test("tuples keep their elements, optional ones and the rest", async () => {
   expect(await result(`export const f = (): [x: number, label?: string, ...more: boolean[]] => [1];`)).toEqual({
     kind: "tuple",
-    items: [{ type: number }, { type: string, optional: true }],
+    items: [{ label: "x", type: number }, { label: "label", type: string, optional: true }],
     rest: { kind: "boolean" },
   });
   expect(await result(`export const f = () => [1, "a"] as const;`))

@@ -19,10 +19,12 @@ export function convertTuple(context: ReadContext, type: ts.TupleTypeReference, 
       return problems.refuse(place, "a tuple can have a rest element only at its end", "write an array, or an object");
     }
     const at = inside(place, `[${index}]`);
+    const name = type.target.labeledElementDeclarations?.[index]?.name;
+    const label = name !== undefined && compiler.isIdentifier(name) ? { label: name.text } : {};
     if (flags & ElementFlags.Rest) rest = context.convertType(context, element, inside(place, "[]"), nodes[index]);
     else if (flags & ElementFlags.Optional) {
-      items.push({ type: convertOptional(context, element, at, nodes[index]).type, optional: true });
-    } else items.push({ type: context.convertType(context, element, at, nodes[index]) });
+      items.push({ ...label, type: convertOptional(context, element, at, nodes[index]).type, optional: true });
+    } else items.push({ ...label, type: context.convertType(context, element, at, nodes[index]) });
   }
   return { kind: "tuple", items, ...(rest === undefined ? {} : { rest }) };
 }

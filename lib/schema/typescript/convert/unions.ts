@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import type { Type } from "../../types/mod.ts";
+import { omitLabels, type Type } from "../../types/mod.ts";
 import { separateParts } from "../constraint_recovery/absorbed_union_members.ts";
 import { isForeign } from "./any_type.ts";
 import type { ReadContext } from "../read_context.ts";
@@ -67,7 +67,7 @@ function partsOf(type: ts.Type): readonly ts.Type[] {
 
 /** Removes duplicate members, and moves `null` and `undefined` to the end. */
 function withoutRepetitions(members: Type[]): Type[] {
-  const unique = [...new Map(members.map((member) => [JSON.stringify(member), member])).values()];
+  const unique = [...new Map(members.map((member) => [JSON.stringify(member, omitLabels), member])).values()];
   const isNothing = (member: Type): boolean => member.kind === "null" || member.kind === "undefined";
   return [...unique.filter((member) => !isNothing(member)), ...unique.filter(isNothing)];
 }

@@ -8,7 +8,7 @@ const PACK = {
     export declare function memoized(): { (id: number): string; clear(): void };`,
 };
 
-test("an app of a package is no method and gets a note, unless it is marked; a wrapped or marked function is one", async () => {
+test("an app of a package is no method and gets a note, unless it is marked; a wrapped function is one", async () => {
   const { schema, warnings = [] } = await readSource({
     ...PACK,
     "service.ts": `import { app, memoized } from "pack";
@@ -21,8 +21,31 @@ test("an app of a package is no method and gets a note, unless it is marked; a w
       export const unknown: any = 1;
       export const name = memoized();`,
   });
-  expect(Object.keys(schema.methods)).toEqual(["name", "reset"]);
+  expect(Object.keys(schema.methods)).toEqual(["name"]);
   expect(warnings.map(({ path, line }) => [path, line])).toEqual([["server", 2]]);
+});
+
+test("a function or member that is marked as internal is no method, unless it is a handler", async () => {
+  const { schema } = await readSource({
+    "service.ts": `import { method } from "cell";
+      /** Takes what cannot be sent. @internal */
+      export function helper(callback: () => void) {}
+      /** @internal */
+      export const nightly = method({ cron: "@daily" }, () => {});
+      /** Writes to ops@internal.example. */
+      export function alert() {}
+      export default class { open() {}
+        /** @internal */
+        wipe() {} }`,
+  });
+  expect(Object.keys(schema.methods)).toEqual(["alert", "nightly", "open"]);
+});
+
+test("the labels of a tuple are recorded, and make no other species", async () => {
+  const read = async (type: string) => (await readSource(`export function f(value: ${type}) {}`)).schema;
+  const labelled = await read("[lat: number, lon?: number] | [x: number, y?: number]");
+  expect(labelled.methods["f"]!.params[0]!.type).toMatchObject({ items: [{ label: expect.any(String) }, {}] });
+  expect(labelled.species).toBe((await read("[number, number?]")).species);
 });
 
 test("a getter that gives objects is not sent beside data, and that is said", async () => {

@@ -85,7 +85,7 @@ static const char *unhex(const char *hex, cell__buffer *bytes) {
 
 static void *decoded(cell__buffer bytes, const cell__type *type) {
     cell__refusal refusal;
-    void *value = cell__decode(bytes.data, bytes.length, type, &refusal);
+    void *value = cell__decode(bytes.data, bytes.length, type, NULL, &refusal);
     if (!value) fprintf(stderr, "an argument%s: %s\n", refusal.place, refusal.problem);
     assert(value);
     free(bytes.data);
@@ -134,7 +134,7 @@ static char *copy_of(const char *text) {
 static void append_hex(cell__buffer *out, const cell__type *type, const void *value) {
     cell__buffer bytes = {0};
     cell__refusal refusal;
-    assert(cell__encode(&bytes, type, value, &refusal));
+    assert(cell__encode(&bytes, type, value, NULL, &refusal));
     cell__append(out, "\"", 1);
     for (size_t at = 0; at < 2 * bytes.length; at++) {
         cell__append(out, &"0123456789abcdef"[bytes.data[at / 2] >> (at % 2 ? 0 : 4) & 15], 1);

@@ -34,12 +34,14 @@ fn ada() -> Person {
         born: SystemTime::UNIX_EPOCH - Duration::from_millis(4_861_728_000_001),
         addresses: vec![Address { street: "St James's Square".to_owned(), ..Address::default() }],
         contact: None,
+        _carried: Default::default(),
     }
 }
 
 fn structs(types: &TypesClient) {
     assert_eq!(types.person(&ada()).wait().unwrap(), ada());
-    assert_eq!(types.mirror(&Point { x: 1.5, y: -2.0 }).wait().unwrap(), Point { x: -1.5, y: 2.0 });
+    let point = |x, y| Point { x, y, ..Point::default() };
+    assert_eq!(types.mirror(&point(1.5, -2.0)).wait().unwrap(), point(-1.5, 2.0));
     assert_eq!(types.sum("m", None, &[1.0, 2.0]).wait().unwrap().total, 3.0);
     assert_eq!(types.sum("m", Some(2.0), &[1.0, 2.0]).wait().unwrap().total, 6.0);
     assert_eq!(types.maybe(None).wait().unwrap(), None);
@@ -53,9 +55,12 @@ fn structs(types: &TypesClient) {
 fn unions(types: &TypesClient) {
     assert_eq!(types.direction(Direction::West).wait().unwrap().to_string(), "west");
     assert_eq!(types.color(Some(Color::Green)).wait().unwrap(), Some(Color::Green));
-    let shapes = [Shape::Circle { radius: 2.0 }, Shape::Polygon { corners: vec![Point::default()] }];
+    let shapes = [
+        Shape::Circle { radius: 2.0, _carried: Default::default() },
+        Shape::Polygon { corners: vec![Point::default()], _carried: Default::default() },
+    ];
     assert_eq!(types.gather(shapes.clone()).wait().unwrap(), shapes);
-    let deleted = Found::Deleted { id: "a".to_owned() };
+    let deleted = Found::Deleted { id: "a".to_owned(), _carried: Default::default() };
     assert_eq!(types.found(&deleted).wait().unwrap(), deleted);
     let (x, _, label, tags) = types.tuple(&(1.0, 2.0, None, vec![true])).wait().unwrap();
     assert_eq!((x, label, tags), (1.0, None, vec![true]));
@@ -64,9 +69,10 @@ fn unions(types: &TypesClient) {
 
 fn absent_and_null() {
     use crate::vectors::{dispatch::written, Ping, Pong};
-    assert_eq!(written(&Pong { ping: None }), b"\x80");
-    assert_eq!(written(&Pong { ping: Some(None) }), b"\x81\xa4ping\xc0");
-    assert_eq!(written(&Pong { ping: Some(Some(Box::new(Ping { pong: None }))) }), b"\x81\xa4ping\x80");
+    let pong = |ping| Pong { ping, ..Pong::default() };
+    assert_eq!(written(&pong(None)), b"\x80");
+    assert_eq!(written(&pong(Some(None))), b"\x81\xa4ping\xc0");
+    assert_eq!(written(&pong(Some(Some(Box::new(Ping::default()))))), b"\x81\xa4ping\x80");
 }
 
 #[track_caller]
