@@ -28,9 +28,16 @@ test("a host has its certificate once a valid one is loaded, also a wildcard", (
 test("a copy counts only if it is in sync and its node answers", () => {
   const copy = (node: string, state: CopyStatus["state"]): CopyStatus => ({ node, state, lagMs: 0, error: null });
   const copies = [copy("ann", "owner"), copy("bob", "in sync"), copy("cid", "catching up")];
-  expect(copiesObstacle("db", { copies, wantedCopies: 2 }, [])).toBeUndefined();
-  expect(copiesObstacle("db", { copies, wantedCopies: 3 }, [])).toStartWith("it has 2 of 3 copies; cid is catching up");
-  expect(copiesObstacle("db", { copies, wantedCopies: 2 }, [{ node: "bob" }])).toContain("bob is unreachable");
+  expect(copiesObstacle("db", { copies, wantedCopies: 2, unprotected: [] }, [])).toBeUndefined();
+  expect(copiesObstacle("db", { copies, wantedCopies: 3, unprotected: [] }, [])).toStartWith(
+    "it has 2 of 3 copies; cid is catching up",
+  );
+  expect(copiesObstacle("db", { copies, wantedCopies: 2, unprotected: [] }, [{ node: "bob" }])).toContain(
+    "bob is unreachable",
+  );
+  expect(copiesObstacle("db", { copies, wantedCopies: 2, unprotected: [{ path: "map", reason: "" }] }, [])).toContain(
+    "lack map",
+  );
 });
 
 test("a kept service is up when all wanted instances answer and nothing rolls out", () => {

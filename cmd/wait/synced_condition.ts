@@ -1,4 +1,4 @@
-import { CellError, hasReason } from "../../lib/base/mod.ts";
+import { CellError, hasReason, nameList } from "../../lib/base/mod.ts";
 import {
   connectToAgent,
   type DataSurvey,
@@ -14,6 +14,8 @@ import type { Condition } from "./condition.ts";
 
 /** A store with fewer voters has no majority without one of them, however long one waits. */
 const REDUNDANT_VOTERS_MIN = 3;
+
+type Owned = NonNullable<DataSurvey["nodes"][number]["owned"]>;
 
 /**
  * All wanted copies of a service's data are in sync. The store has finished changing its members too, because a script
@@ -47,7 +49,7 @@ async function assertHasCopies(service: string): Promise<void> {
 /** Returns which copies are missing. The owner calls a copy "in sync" until a write to it fails, so its node must answer. */
 export function copiesObstacle(
   service: string,
-  { copies, wantedCopies }: Pick<NonNullable<DataSurvey["nodes"][number]["owned"]>, "copies" | "wantedCopies">,
+  { copies, wantedCopies, unprotected }: Pick<Owned, "copies" | "wantedCopies" | "unprotected">,
   silent: readonly { readonly node: string }[],
 ): string | undefined {
   const states = copies.map(({ node, state }) => ({
@@ -56,6 +58,9 @@ export function copiesObstacle(
   }));
   const behind = states.filter(({ state }) => state !== "owner" && state !== "in sync");
   const current = states.length - behind.length;
+  if (current > 1 && unprotected.length > 0) {
+    return `its copies lack ${nameList(unprotected.map(({ path }) => path))}. See cell data ${service}`;
+  }
   if (current >= wantedCopies) return undefined;
   const causes = behind.map(({ node, state }) => `; ${node} is ${state}`).join("");
   return `it has ${current} of ${wantedCopies} copies${causes}. See cell data ${service}`;

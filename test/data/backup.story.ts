@@ -1,7 +1,6 @@
 /** The backup in S3. */
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { closeSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expectStorageContract, S3Storage } from "../../lib/data/backup/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -124,10 +123,10 @@ async function expectMigrationUndone(node: ClusterNode, failing: "migration" | "
 }
 
 async function expectLackingFileNamed(node: ClusterNode): Promise<void> {
-  using opened = new DisposableStack();
-  const fd = opened.adopt(openSync(join(node.home, "data/orders/pages"), "w+"), closeSync);
+  using locked = new Database(join(node.home, "data/orders/pages"));
+  locked.run("PRAGMA journal_mode = OFF; PRAGMA locking_mode = EXCLUSIVE; CREATE TABLE t (a)");
   await until(async () => {
-    writeSync(fd, crypto.randomUUID(), 0);
+    locked.run("INSERT INTO t VALUES (1)");
     return (await node.ok(["data", "orders"])).stdout.includes("lacks 1 file");
   }, "the backup to lack the file");
   await expect(node.ok(["health", "--all"])).rejects.toThrow("lacks pages");

@@ -95,15 +95,13 @@ describe.skipIf(process.platform !== "linux")("beside a program that never pause
     expect(program.exitCode).toBeNull();
   }, SOAK_LIMIT_MS);
 
-  test("a file that stays open is unprotected until the program has ended", async () => {
+  test("a file that stays open is copied, although the capture has not seen its start", async () => {
     using folder = new CapturedFolder();
     using descriptors = new DisposableStack();
     writeSync(descriptors.adopt(openSync(folder.at("heap"), "w"), closeSync), "pages");
     const copy = folder.newCopy();
     await copy.pull();
-    while (folder.capture.unprotected.length === 0) await new Promise<void>((resolve) => folder.onChange = resolve);
-    expect([copy.paths, folder.capture.unprotected[0]!.path]).toEqual([[], "heap"]);
+    expect([copy.text("heap"), folder.capture.unprotected]).toEqual(["pages", []]);
     await folder.expectEqual(copy);
-    expect(folder.capture.unprotected).toEqual([]);
   }, SOAK_LIMIT_MS);
 });

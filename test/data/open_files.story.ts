@@ -19,6 +19,10 @@ export function beginUpload(): void {
   const fd = openSync("video", "w");
   setInterval(() => writeSync(fd, "frame"), 100);
 }
+writeFileSync("balance", "", { flag: "a" });
+const balance = openSync("balance", "r+");
+export function setBalance(amount: number): void { writeSync(balance, String(amount), 0); }
+export function getBalance(): number { return Number(readFileSync("balance", "utf8")); }
 export function map(): void { mappings.push(Bun.mmap("table").fill(1)); }
 export const remind = method({ on: "reminder", shardBy: "user" }, (_: { user: string }): void => {});
 export async function plan(after: string): Promise<string> {
@@ -37,7 +41,7 @@ async function canFailOver(node: ClusterNode): Promise<boolean> {
 }
 
 test.skipIf(process.platform !== "linux")(
-  "a log, an upload and a delayed event fail over with all answered writes, and a mapped file is unprotected by its answer",
+  "a log, an upload, an overwritten file and a delayed event fail over with all answered writes, and a mapping fails its call",
   async () => {
     await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
     const ann = cluster.nodes[0]!;
@@ -58,14 +62,19 @@ test.skipIf(process.platform !== "linux")(
     for (const call of ["beginUpload", "place old", "clear", "place a", "place b", "place c"]) {
       await other.ok(["call", "shop", ...call.split(" ")]);
     }
+    for (const amount of ["200", "300", "400", "500"]) await other.ok(["call", "shop", "setBalance", amount]);
     await owner.kill();
     const orders = (): Promise<string | undefined> => other.call<string>("shop", "orders").catch(() => undefined);
     expect(await until(orders, "a follower to take over", 2 * MINUTE)).toBe("abc");
+    expect(await other.call<number>("shop", "getBalance")).toBe(500);
     const delayedIds = async (): Promise<string> =>
       (await other.json<DelayedEvent[]>(["events", "delayed", "--json"])).map(({ id }) => id).join();
     await until(async () => await delayedIds() === eventId, "the next owner to have the event");
 
-    await other.ok(["call", "shop", "map"]);
+    for (const method of ["map", "orders"]) {
+      await expect(other.ok(["call", "shop", method])).rejects.toThrow('"table" cannot be copied');
+    }
+    await expect(other.ok(["health", "--all"])).rejects.toThrow("calls fail");
     expect((await status(other)).unprotected).toEqual([{ path: "table", reason: expect.stringContaining("mapped") }]);
   },
   5 * MINUTE,

@@ -163,6 +163,8 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     const advice = room + takeoverAdvice(service, purpose, { reached, all: copies.length });
     const inSync = `${count} of the ${minCopies} copies that they need ${count === 1 ? "is" : "are"} in sync`;
     add("writes-failing", `writes fail, because ${inSync}: ${why}. ${advice}`, { causedBy });
+  } else if (owner.uncopiedReason !== undefined) {
+    add("writes-failing", `calls fail: ${owner.uncopiedReason}. For the remedies: cell help guide data`);
   } else if (count < wantedCopies) {
     const missing = wantedCopies - count;
     add("copies-missing", `its data has ${count} of ${wantedCopies} copies: ${why}${soleWritesText(copy, owner)}`, {
@@ -195,12 +197,11 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     );
   }
   if (unprotected.length > 0) {
-    const advice = copy.settings()!.openFiles ? "" : "A database server needs [cell.data] open_files = true. ";
     const named = unprotected.slice(0, NAMED_FILES_MAX).map(({ path, reason }) => `${path} (${reason})`).join(", ");
     const files = counted(owner.capture.unprotected.length, "file is", "files are");
     add(
       "files-unprotected",
-      `${files} not protected, so it does not fail over by itself: ${named}. ${advice}For the remedies: cell help guide data`,
+      `${files} not protected, so it does not fail over by itself: ${named}. For the remedies: cell help guide data`,
     );
   }
   return [...findings, ...backupFindings(service, copy.backup())];

@@ -2,17 +2,21 @@ import { CellError } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { originOf } from "../../service/access/mod.ts";
-import type { DataGateApi } from "../../service/agent_api/mod.ts";
+import type { DataGateApi, WriteCoverage } from "../../service/agent_api/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
-/** Handles `syncData`, with which a worker waits for its writes to be replicated before it sends a reply. */
+/** Handles the calls with which a worker waits for its writes to be replicated before it sends a reply. */
 export class SyncService implements DataGateApi {
   /** For each connection, the service whose worker the caller was verified to be, so that the check runs only once. */
   readonly #services = new WeakMap<Peer, string>();
 
-  constructor(private readonly supervisor: Supervisor, private readonly sync: DataGateApi["syncData"]) {}
+  constructor(private readonly supervisor: Supervisor, private readonly sync: DataGateApi["confirmWrites"]) {}
 
-  syncData(service: string, fence: number): Promise<void> {
+  async syncData(service: string, fence: number): Promise<void> {
+    await this.confirmWrites(service, fence);
+  }
+
+  confirmWrites(service: string, fence: number): Promise<WriteCoverage> {
     const call = currentCall()!;
     if (this.#services.get(call.peer) !== service) {
       const origin = call.peer.kind === "process" ? originOf(call.peer) : undefined;

@@ -1,5 +1,6 @@
 import { CellError, leaseMsIn } from "../../base/mod.ts";
 import type { AskedLease, CopyHint, FleetLeases } from "../../fleet/core/mod.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
 import { LoneNode, type PendingJoin } from "./lone_node.ts";
 import type { Copy, OwnershipPorts } from "./ports.ts";
@@ -187,8 +188,8 @@ export class Ownership implements FleetLeases {
     copy.replica.wake();
   }
 
-  /** See `DataGateApi.syncData`. */
-  sync(service: string, fence: number): Promise<void> {
+  /** See `DataGateApi.confirmWrites`. */
+  sync(service: string, fence: number): Promise<WriteCoverage> {
     return this.#replica(service)?.sync(fence) ??
       Promise.reject(new CellError("FAILED_PRECONDITION", "this node has no copy of the data"));
   }

@@ -1,5 +1,6 @@
 /** The parts that `Ownership` joins. They are declared by their shape, so that this folder imports no code with I/O. */
 import type { CopyHint, Exemption, LeaseState, PlacementView } from "../../fleet/core/mod.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 
 /** The argument of `Replica.place`. */
 export type Placement = "chosen" | "elsewhere" | "unused";
@@ -34,7 +35,7 @@ export interface Copy {
     readonly hint: CopyHint | undefined;
     place(placement: Placement): void;
     wake(): void;
-    sync(fence: number): Promise<void>;
+    sync(fence: number): Promise<WriteCoverage>;
     leave(timeoutMs: number): Promise<void>;
   };
   /** See `FolderCopy`. */

@@ -7,12 +7,12 @@ export class PendingSyncs {
   constructor(private readonly now: () => number) {}
 
   /** Counts `sync` as pending until it settles, and passes its outcome on. */
-  async track(service: string, sync: Promise<void>): Promise<void> {
+  async track<T>(service: string, sync: Promise<T>): Promise<T> {
     const syncs = this.#services.get(service) ?? { count: 0, endedAt: -Infinity };
     this.#services.set(service, syncs);
     syncs.count++;
     try {
-      await sync;
+      return await sync;
     } finally {
       syncs.count--;
       syncs.endedAt = this.now();

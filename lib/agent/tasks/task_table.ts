@@ -21,7 +21,7 @@ const COPY_MS_MAX = 1 * MINUTE;
  */
 export interface TaskLeases {
   fenceOf(service: string): number | undefined;
-  sync(service: string, fence: number): Promise<void>;
+  sync(service: string, fence: number): Promise<unknown>;
   /**
    * Returns what a process of this package has to await before it starts, if anything: a package without `[cell.data]`
    * detaches this node's copy, which must be idle for that.

@@ -13,7 +13,7 @@ export interface CallFilters {
  */
 export function ioUringAdvice(text: string, { isSandboxed, hasOpenFiles }: CallFilters): string | undefined {
   if (!(isSandboxed || hasOpenFiles) || !MENTION.test(text)) return undefined;
-  const refusal = hasOpenFiles ? "to a program with open_files" : "in a sandbox";
+  const refusal = hasOpenFiles ? "to a database server with [cell.data]" : "in a sandbox";
   return `Cell refuses io_uring ${refusal}, whatever the kernel allows. ` +
     "If the program needs it, choose another method in its settings, such as io_method = worker for PostgreSQL";
 }

@@ -14,6 +14,15 @@ export interface ChangeReader extends Disposable {
   read(onProgress?: () => void): AsyncIterable<readonly Change[]>;
 }
 
+/** The options of a `ChangeReader`. */
+export interface ReaderOptions {
+  /**
+   * Whether a batch throws if the program overwrites a file without a pause, so that the copy keeps its last state.
+   * Otherwise the batch has a mixture of that file's states, and names it as lacking. @default false
+   */
+  readonly refusesMixtures?: boolean;
+}
+
 /** A file whose changes cannot be copied while the program runs. */
 export interface UnprotectedFile {
   readonly path: string;
@@ -53,7 +62,7 @@ export interface Capture extends Disposable {
   /** The number of batches, of all readers, that have lacked a file. */
   readonly incompleteBatches: number;
   /** Creates a reader for a copy whose contents `table` describes. The reader takes ownership of the table. */
-  reader(table: FileTable): ChangeReader;
+  reader(table: FileTable, options?: ReaderOptions): ChangeReader;
   /** Makes the changes before this call durable on this machine's disk. The first call covers the whole folder. */
   syncToDisk(): Promise<void>;
   /** Tells the capture that the program will soon be stopped, so that it hurries with the work that its end needs. */

@@ -2,11 +2,10 @@ import { CellError, MS, nameList, SECOND, tolerating } from "../../base/mod.ts";
 import { awaitRunningRename } from "../../host/sys/file_events/mod.ts";
 import { type Change, type FileTable, isWithin, parentOf } from "../changes/mod.ts";
 import { EVENT_JOURNAL } from "../watch/mod.ts";
-import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
+import type { ChangeReader, ReaderOptions, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
 import type { PathListener } from "./folder_context.ts";
-import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { hasEntry } from "./initial_entry.ts";
 import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
@@ -27,13 +26,25 @@ const STEP_PATHS = 256;
 const HOLD_AFTER = { roundMs: 50 * MS, rounds: 8 };
 /** A batch fails if the folder still changes after both of these have passed in a hold. */
 const HOLD_MAX = { ms: 5 * SECOND, rounds: 20 };
+/** How long a batch waits for a pause in the writes to overwritten files. Both of these have to pass. */
+const PAUSE_WAIT_MAX = { ms: 5 * SECOND, passes: 4 };
+/** How long a batch waits for a moment at which several busy databases stand still. */
+const SKEW_WAIT_MS = 100 * MS;
+
+/** The reason shown to the user for a file that is overwritten faster than it can be read. */
+export const NEVER_PAUSES =
+  "the program overwrites it without a pause; a command or an image can set [cell.data] open_files = true";
 
 /**
  * Reads the changes that one copy of a folder lacks. It reads the changed paths in rounds, until nothing changes during
  * a round. If the program never pauses, one more round reads only the plain files, so that they are no older than the
  * database rows that refer to them. The last rounds follow files that were renamed meanwhile.
  *
- * A program with `open_files` is made to pause instead, and its batch always ends with a round during which nothing has
+ * Such a *pass* is repeated until no file that is overwritten in place has changed during it. The program's callers wait
+ * for this batch, so its writes usually pause. No other file is then older than an overwritten one, as a database needs
+ * it of its log.
+ *
+ * An intercepted program is made to pause instead, and its batch always ends with a round during which nothing has
  * changed. The copy then has every call that has returned. It may also have calls that are still running, but no other
  * call can depend on those. So the copy is a state that killing the program could have left.
  */
@@ -55,12 +66,20 @@ export class FolderReader implements ChangeReader, PathListener {
   readonly #newNames = new Map<string, string>();
   /** Defined from the last full round of a batch on. */
   #late: LateRenames | undefined;
+  /** The overwritten files that the running pass has read. */
+  readonly #overwritten = new Set<string>();
+  /** The databases that the running pass has read at different moments. */
+  #skewed: readonly string[] | undefined;
   #overflows = -1;
   /** The value of `#overflows` at the end of the last batch. */
   #completedOverflows = -1;
   #state: "idle" | "reading" | "closed" = "idle";
 
-  constructor(private readonly tracked: TrackedFolder, readonly table: FileTable) {
+  constructor(
+    private readonly tracked: TrackedFolder,
+    readonly table: FileTable,
+    private readonly options: ReaderOptions = {},
+  ) {
     this.#queue = new ChangeQueue(table, tracked.folder);
     this.#copier = new PathCopier(tracked, this.#queue);
     this.#tree = new TreeCopier(tracked, this.#queue, this.#copier, (path) => this.#followedName(path));
@@ -163,9 +182,41 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   *#readRounds(): Steps {
-    if (!this.tracked.writeLogs.isOn) yield* this.#readWithoutHold();
+    const { tracked } = this;
+    if (!tracked.writeLogs.isOn) yield* this.#readUntilPause();
     // The program may have started meanwhile.
-    if (this.tracked.writeLogs.isOn) yield* this.#keepingHold(this.#readUntilStill());
+    if (tracked.writeLogs.isOn) yield* this.#keepingHold(this.#readUntilStill());
+    if (this.#skewed !== undefined) tracked.skewedDatabases = this.#skewed;
+  }
+
+  *#readUntilPause(): Steps {
+    const { tracked } = this;
+    for (let pass = 1, beganAtMs = performance.now();; pass++) {
+      this.#overwritten.clear();
+      this.#skewed = undefined;
+      yield* this.#readWithoutHold();
+      if (tracked.hasProgramEnded || tracked.writeLogs.isOn) return;
+      const busy = [...this.#overwritten, ...this.#changed.values().filter((path) => this.#isOverwritten(path))];
+      const passedMs = performance.now() - beganAtMs;
+      if (busy.length === 0 && (this.#skewed === undefined || passedMs > SKEW_WAIT_MS)) return;
+      if (pass > PAUSE_WAIT_MAX.passes && passedMs > PAUSE_WAIT_MAX.ms) return this.#giveUpOn(busy);
+      yield;
+    }
+  }
+
+  #isOverwritten(path: string): boolean {
+    const file = this.tracked.files.get(path);
+    return file !== undefined && file.writer.isOverwritten && this.tracked.problemOf(file) === undefined;
+  }
+
+  #giveUpOn(paths: readonly string[]): void {
+    if (this.options.refusesMixtures) {
+      throw new CellError("UNAVAILABLE", `copying ${JSON.stringify(paths[0])}: ${NEVER_PAUSES}`);
+    }
+    for (const path of paths) {
+      this.#omitted.set(path, NEVER_PAUSES);
+      this.#changed.add(path);
+    }
   }
 
   /** Renews the hold that `steps` asks for, except while they wait for the program. */
@@ -225,6 +276,7 @@ export class FolderReader implements ChangeReader, PathListener {
     if (opened !== undefined) awaitRunningRename(opened.fd);
   }
 
+  /** Makes one pass. */
   *#readWithoutHold(): Steps {
     const { tracked } = this;
     for (let round = 0;; round++) {
@@ -265,6 +317,7 @@ export class FolderReader implements ChangeReader, PathListener {
     if (this.tracked.files.has(path) || this.table.entries.has(path)) yield* this.#tree.copy(path);
     else this.#copier.unsupported.delete(path);
     const file = this.tracked.files.get(path);
+    if (this.#isOverwritten(path)) this.#overwritten.add(path);
     const reason = file && this.tracked.problemOf(file);
     if (reason === undefined) this.#omitted.delete(path);
     else this.#omitted.set(path, reason);
@@ -280,14 +333,11 @@ export class FolderReader implements ChangeReader, PathListener {
     const { unverified } = this.#copier;
     tracked.mapped.addNew();
     let isVerified = true;
-    for (const [path, { file, growing }] of unverified) {
+    for (const [path, growing] of unverified) {
       try {
         if (!(yield* growing.verify())) {
           isVerified = false;
           tracked.announce(path);
-        } else if (growing.isTooLarge) {
-          this.#omitted.set(path, TOO_LARGE_TO_COMPARE);
-          tracked.report(file, TOO_LARGE_TO_COMPARE);
         }
       } catch (error) {
         if (!(error instanceof FileReplaced)) throw error;
@@ -329,7 +379,7 @@ export class FolderReader implements ChangeReader, PathListener {
       .filter((path) => tracked.files.get(path)?.isDatabase && !EVENT_JOURNAL.test(path));
     const hasDatabase = (paths: ReadonlySet<string>): boolean => databases.some((path) => paths.has(path));
     if (databases.length > 1 && hasDatabase(this.#round) && hasDatabase(this.#changed)) {
-      tracked.skewedDatabases = databases.sort();
+      this.#skewed = databases.sort();
     }
   }
 

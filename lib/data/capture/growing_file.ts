@@ -1,5 +1,5 @@
 import { fstatSync } from "node:fs";
-import { MIB, SECOND } from "../../base/mod.ts";
+import { MIB } from "../../base/mod.ts";
 import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
@@ -11,13 +11,9 @@ import type { WriterState } from "./writer_state.ts";
 
 /** Up to this size, a comparison takes no longer than listing the program's descriptors. */
 const CHEAP_BYTES = MIB;
-/** Answers wait for a comparison, so a file that needs longer counts as unprotected instead. */
-const COMPARISON_MS_MAX = 3 * SECOND;
 
 /** The contents of an empty file. */
 export const EMPTY: Contents = { size: 0, blockBytes: PLAIN_BLOCK_BYTES, hashes: new BigUint64Array(0) };
-/** The reason shown to the user for `GrowingFile.isTooLarge`. */
-export const TOO_LARGE_TO_COMPARE = "it is too large to compare before each answer, and is not open in append mode";
 
 /** The part of `TrackedFile` that a `GrowingFile` uses. */
 type WrittenFile = FileAccess & { readonly writer: WriterState; readonly events: number };
@@ -38,8 +34,6 @@ export class GrowthImage extends FileImage {
  * for each batch: either all writers have the file open in append mode, or its blocks still have their hashes.
  */
 export class GrowingFile {
-  /** Whether the file is no longer verified. Its growth is still copied, so that little is left to send at its close. */
-  isTooLarge = false;
   /** Undefined if the file was changed in place, or may have been. */
   #image: GrowthImage | undefined;
   #followedEvents = -1;
@@ -50,8 +44,11 @@ export class GrowingFile {
   /** The file's count of closes when it was found to have a writer that does not append. */
   #overwriterAtCloses = -1;
 
-  /** `start` has the contents from before the file was opened. Undefined if copies may have contents that are unknown. */
-  constructor(readonly file: WrittenFile, start: Contents | undefined) {
+  /**
+   * `start` has the contents from before the file was opened. Undefined if copies may have contents that are unknown.
+   * `isSecondAttempt` says that the file has been changed in place once since then.
+   */
+  constructor(readonly file: WrittenFile, start: Contents | undefined, readonly isSecondAttempt = false) {
     this.#image = start && new GrowthImage(this, start, start.size);
   }
 
@@ -106,14 +103,14 @@ export class GrowingFile {
     const image = this.#image;
     if (image === undefined) return false;
     file.context.drain();
-    if (this.isTooLarge || (image === this.#verified?.image && file.events === this.#verified.events)) return true;
+    if (image === this.#verified?.image && file.events === this.#verified.events) return true;
     const { events } = file;
     const isAppendOnly = image.size > CHEAP_BYTES && this.isAppendOnly();
     // A writer that the listing has missed has closed the file by now.
     file.context.drain();
     const { unknownWriters } = file.writer;
     if (!isAppendOnly || unknownWriters !== this.#verified?.unknownWriters) {
-      yield* this.#compare(image, events, !isAppendOnly);
+      yield* this.#compare(image, events);
     }
     this.#verified = { image, events, unknownWriters };
     return this.#image !== undefined;
@@ -124,12 +121,9 @@ export class GrowingFile {
     this.#image = undefined;
   }
 
-  *#compare(image: GrowthImage, events: number, isLimited: boolean): Steps {
-    const endMs = performance.now() + COMPARISON_MS_MAX;
+  *#compare(image: GrowthImage, events: number): Steps {
     for (let run = 0; run * image.runBlocks < image.blockCount && this.#image !== undefined; run++) {
       if ((this.#comparedEvents[run] ?? -1) >= events) continue;
-      const isLate = run * image.runBlocks * image.blockBytes > CHEAP_BYTES && performance.now() > endMs;
-      if (isLimited && isLate) return void (this.isTooLarge = true);
       this.#comparedEvents[run] = this.file.events;
       if (!this.#image.matches(run * image.runBlocks, image.runBlocks)) return this.onOverwritten();
       yield;

@@ -6,11 +6,13 @@
  * that the program has overwritten meanwhile is detected, and a slow reader blocks nothing.
  *
  * - A plain file is hashed when it has been closed. While it is open, its image follows its growth (`growing_file.ts`).
- *   An open file that changes in place, or is mapped for writing (`mapped_files.ts`), is *unprotected*. So each change
- *   is either in the next batch, or that batch names its file as lacking.
- * - With `open_files`, write logs name the blocks of a plain file to hash again (`marked_image.ts`), and a batch ends only
- *   when the whole folder has stood still (`folder_reader.ts`). The blocks keep their size, so the key changes no checksum,
- *   and `block_patches.ts` sends only their changed pages, or bytes.
+ * - An open file that changes in place is *overwritten*. It is hashed whole after each write (`marked_image.ts`), and a
+ *   batch ends only when such files have stood still (`folder_reader.ts`). `block_patches.ts` sends only the changed
+ *   pages, or bytes.
+ * - A file that is mapped for writing (`mapped_files.ts`) is *unprotected*. So each change is either in the next batch, or
+ *   that batch names its file as lacking.
+ * - If the program is intercepted, write logs name the blocks to hash again, and the program is made to pause. The
+ *   blocks keep their size, so that changes no checksum.
  * - A database's image follows the commits in its write-ahead log. They are read from the log's frames and not from
  *   `-shm`, so that an inotify event precedes every visible commit. During a transaction with a rollback journal, the
  *   journal has the old pages.
@@ -28,10 +30,13 @@
  * Reads are synchronous, because all readers share the images, descriptors and scratch buffers, and none may change them
  * within another's step. Each read is short and no open waits (`confined_folder.ts`), but a hung disk stalls the agent.
  *
- * Turned down: switching databases to WAL unasked, which breaks a program that copies or replaces the file of an open
+ * Turned down: intercepting every service. A filter cannot tell SQLite's files or sockets from other descriptors, so each
+ * write to them would take 27 µs instead of 1, and a typed service would need a second process as its listener.
+ *
+ * Also turned down: switching databases to WAL unasked, which breaks a program that copies or replaces the file of an open
  * database; and a shared lock while reading, which makes commits fail with SQLITE_BUSY.
  *
- * Also turned down: a read transaction that stays open, as in Litestream. It makes `wal_checkpoint(TRUNCATE)` and changes of
+ * Nor is there a read transaction that stays open, as in Litestream. It makes `wal_checkpoint(TRUNCATE)` and changes of
  * the journal mode fail, and leaves commits in the log when the program closes a database in order to rename it.
  * `gap_control.ts` has the countermeasures for costly gaps.
  */

@@ -1,16 +1,15 @@
 import { alignedDelayMs, orElse, SECOND } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { BackgroundCheck } from "./background_check.ts";
-import type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
+import type { Capture, CaptureOptions, ChangeReader, ReaderOptions, UnprotectedFile } from "./capture_interface.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { isDatabase } from "./database_file.ts";
 import { DiskSync } from "./disk_sync.ts";
 import type { PathListener } from "./folder_context.ts";
 import { FolderReader } from "./folder_reader.ts";
-import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { MAPPINGS_REVIEW_MS } from "./mapped_files.ts";
 import { runSteps, type Steps } from "./steps.ts";
-import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
+import type { TrackedFile } from "./tracked_file.ts";
 import { TrackedFolder } from "./tracked_folder.ts";
 import { BEING_SEARCHED } from "./vanished_links.ts";
 
@@ -107,8 +106,8 @@ export class FolderCapture implements Capture, PathListener {
     return this.tracked.files.values().filter((file) => file.gapControl?.isSlow).map(({ path }) => path).toArray();
   }
 
-  reader(table: FileTable): ChangeReader {
-    return new FolderReader(this.tracked, table);
+  reader(table: FileTable, options?: ReaderOptions): ChangeReader {
+    return new FolderReader(this.tracked, table, options);
   }
 
   syncToDisk(): Promise<void> {
@@ -128,9 +127,7 @@ export class FolderCapture implements Capture, PathListener {
     for (const file of tracked.files.values()) file.gapControl?.release();
     await runSteps(tracked.mapped.onProgramEnd());
     for (const file of tracked.unsettled) {
-      if (file.isDatabase || file.problem === CHANGED_IN_PLACE || file.problem === TOO_LARGE_TO_COMPARE) {
-        file.problem = undefined;
-      }
+      if (file.isDatabase) file.problem = undefined;
       tracked.announce(file.path);
     }
   }
@@ -207,8 +204,6 @@ export class FolderCapture implements Capture, PathListener {
    */
   #review(file: TrackedFile): void {
     if (file.isDatabase) return this.tracked.announce(file.path);
-    // A reader may have reported the file after its close.
-    if (file.problem === TOO_LARGE_TO_COMPARE && file.writer.isKnownClosed) this.tracked.announce(file.path);
     if (file.writer.isKnownClosed || this.tracked.hasProgramEnded) return;
     if (isDatabase(file.fd()) || file.writer.check(file.fd()) === "closed") this.tracked.announce(file.path);
   }

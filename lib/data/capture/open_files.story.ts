@@ -1,9 +1,9 @@
-import { describe, expect, spyOn, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import * as fs from "node:fs";
-import { DAY, GIB, holdsWithin, MINUTE, SECOND } from "../../base/mod.ts";
+import { GIB, holdsWithin, MINUTE } from "../../base/mod.ts";
 import { lacksTools } from "../../base/testing/mod.ts";
+import { PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { MappingWatch, WriteWatch } from "../watch/mod.ts";
-import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { MAPPED } from "./mapped_files.ts";
 import { CapturedFolder } from "./testing/captured_folder.ts";
 import { SqlProcess } from "./testing/sql_process.ts";
@@ -91,7 +91,22 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("mappings
     expect(watch.hasChanged()).toBe(false);
     await program.run(`${now}; m = mmap.mmap(f.fileno(), 0); m[:1] = b'm'; m.close()`);
     await copy.pull();
-    expect([watch.hasChanged(), copy.lacking]).toEqual([true, [path]]);
+    expect([watch.hasChanged(), copy.lacking, copy.text(path)]).toEqual([true, [], "mld/file"]);
+  }, MINUTE);
+
+  test("the next batch has a brief mapping's change of a file that is also overwritten", async () => {
+    using folder = new CapturedFolder();
+    folder.write("file");
+    const copy = folder.newCopy();
+    await using program = python(folder);
+    await program.run("f = open('file', 'r+b')");
+    for (const letter of "abc") {
+      await program.run(`os.pwrite(f.fileno(), b'${letter}', 1)`);
+      await copy.pull();
+    }
+    await program.run("m = mmap.mmap(f.fileno(), 0); m[:1] = b'm'; m.close()");
+    await copy.pull();
+    expect([copy.lacking, copy.text("file")]).toEqual([[], "mcle"]);
   }, MINUTE);
 });
 
@@ -108,7 +123,7 @@ describe.skipIf(process.platform !== "linux")("large open files", () => {
     expect([copy.paths, copy.query("SELECT count(*) FROM t")]).toEqual([["a.db"], [1]]);
   }, MINUTE);
 
-  test("a file beyond 1 GiB is protected unless its comparison is slow, and its growth is always copied", async () => {
+  test("a file beyond 1 GiB is protected while it grows or is overwritten", async () => {
     using folder = new CapturedFolder();
     folder.write("file");
     fs.truncateSync(folder.at("file"), GIB);
@@ -117,20 +132,13 @@ describe.skipIf(process.platform !== "linux")("large open files", () => {
     fs.writeSync(folder.open("file", "a"), "a");
     expect([await copy.pull(), copy.lacking]).toEqual([1, []]);
     const fd = folder.open("file", "r+");
-    let nowMs = performance.now() - DAY;
-    let stepMs = 0;
-    using clock = spyOn(performance, "now").mockImplementation(() => nowMs += stepMs);
     fs.writeSync(fd, "b", GIB + 1);
     expect([await copy.pull(), copy.lacking]).toEqual([2, []]);
-    stepMs = SECOND / 10;
-    for (const bytes of [3, 4]) {
-      fs.writeSync(fd, "b", GIB + bytes - 1);
-      expect([await copy.pull(), copy.reader.lacking]).toEqual([bytes, [{
-        path: "file",
-        reason: TOO_LARGE_TO_COMPARE,
-      }]]);
+    for (const offset of [GIB / 2, GIB / 4]) {
+      fs.writeSync(fd, "c", offset);
+      expect(await copy.pull()).toBeWithin(1, PLAIN_BLOCK_BYTES + 1);
+      expect(copy.lacking).toEqual([]);
     }
-    clock.mockRestore();
     folder.closeFiles();
     expect([await copy.pull(), copy.lacking]).toEqual([0, []]);
   }, MINUTE);

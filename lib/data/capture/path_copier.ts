@@ -42,7 +42,7 @@ export class PathCopier {
   /** The paths that the copy's format cannot express, with the reasons. */
   readonly unsupported = new Map<string, string>();
   /** The open files whose growth was copied, and which the reader has to verify before its batch ends. */
-  readonly unverified = new Map<string, { readonly file: TrackedFile; readonly growing: GrowingFile }>();
+  readonly unverified = new Map<string, GrowingFile>();
   /**
    * For each database image (its page hashes), the image's version when the copy was last equal to it, and the copy's
    * table entry at that time. Each change of a file creates a new entry.
@@ -237,9 +237,8 @@ export class PathCopier {
   #complete(file: TrackedFile, image: FileImage): void {
     this.#isTorn = false;
     if (image instanceof GrowthImage) {
-      this.unverified.set(file.path, { file, growing: image.origin });
+      this.unverified.set(file.path, image.origin);
       if (file.writer.isOpenElsewhere) this.tracked.vanishedLinks.followUntilClosed(file);
-      if (image.origin.isTooLarge) return;
     } else this.unverified.delete(file.path);
     file.problem = undefined;
     // Announce the file to the capture's other readers, which may have skipped it while it could not be copied.

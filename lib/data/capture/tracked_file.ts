@@ -21,16 +21,16 @@ import { WriterState } from "./writer_state.ts";
 const PATIENCE_MS = 5 * SECOND;
 /** The minimum number of attempts to hash a database before it counts as unprotected. */
 const FAILURES_MIN = 4;
-/** How long answers wait for the close of a file that is being overwritten, before it counts as unprotected. */
+/** How long answers wait for the close of a file that is being written anew, before it is copied as it is. */
 const CLOSE_WAIT_MS = 500 * MS;
 /** How much of a file's end is hashed in a single step, in runs of blocks. A run is the amount of one read. */
 const TAIL_RUNS = 4;
 /** This many spoiled reads since the last write event show a mapping. One `write` whose event is late can spoil two. */
 const SILENT_CHANGES_MIN = 3;
 
-/** The reason shown to the user when a file that is not a database cannot be copied while the program runs. */
-export const CHANGED_IN_PLACE = "the program keeps it open and changes it in place";
-const LOCKED = "the program keeps the database locked, and has no journal on disk";
+const CHANGED_FROM_OUTSIDE = "a process outside the service changes it without a pause";
+const LOCKED =
+  "the program keeps the database locked, and has no journal on disk; PRAGMA journal_mode = WAL would protect it";
 const NEVER_IDLE = "the program writes the database without a pause; PRAGMA journal_mode = WAL would protect it";
 
 /** The hashes of a file, and its stamp from before they were computed. */
@@ -95,7 +95,7 @@ export class TrackedFile extends FileAccess {
     return { size, blockBytes, hashes, stamp: this.stamp, atMs: this.#hashed.atMs };
   }
 
-  /** The image of a plain file that was read while the program's writes were intercepted, or that has a busy mapping. */
+  /** The image of a plain file whose writes are intercepted, that is overwritten while open, or that has a busy mapping. */
   get markedImage(): MarkedImage | undefined {
     return this.#image instanceof MarkedImage ? this.#image : undefined;
   }
@@ -232,9 +232,10 @@ export class TrackedFile extends FileAccess {
       } else {
         const state = this.context.hasProgramEnded ? "closed" : this.writer.check(this.fd());
         if (state === "open" && writeLogs.discover()) continue;
-        const followed = state === "open" ? yield* this.#followOpen() : "again";
-        if (followed === "changed") this.problem = CHANGED_IN_PLACE;
-        if (followed !== "again") return followed === "grown";
+        const isOverwritten = state !== "closed" && this.#isOverwrittenAgain();
+        const followed = isOverwritten ? "changed" : state === "open" ? yield* this.#followOpen() : "again";
+        if (followed === "changed") yield* this.#followOverwrites();
+        if (followed !== "again") return true;
         const blockBytes = blockBytesOf(readAt(this.fd(), 0, HEADER.length));
         if (draft?.blockBytes !== blockBytes) draft = new FileImage(this, blockBytes);
         if (state === "closed" && (yield* this.#hashPlain(draft, writes))) return true;
@@ -245,7 +246,11 @@ export class TrackedFile extends FileAccess {
         }
       }
       if (typeof found === "string" && performance.now() >= endMs) {
-        this.problem = found === "locked" ? LOCKED : CHANGED_IN_PLACE;
+        if (found === "plain" && !this.context.hasProgramEnded) {
+          yield* this.#followOverwrites();
+          return true;
+        }
+        this.problem = found === "locked" ? LOCKED : CHANGED_FROM_OUTSIDE;
         return false;
       }
       yield attempts < 2 ? undefined : PAUSE;
@@ -255,7 +260,7 @@ export class TrackedFile extends FileAccess {
 
   /**
    * Updates the image of a plain file that is open for writing. A file that is being written anew gets some time to be
-   * closed, during which the result is "again".
+   * closed, during which the result is "again". The result is "changed" from the second change in place on.
    */
   *#followOpen(): Steps<"grown" | "again" | "changed"> {
     const { writer } = this;
@@ -273,8 +278,23 @@ export class TrackedFile extends FileAccess {
       this.#image = followed;
       return "grown";
     }
-    const isWorthWaiting = hasMissedVersion ? !writer.isOpenForLong : isJustOpened && this.context.unsettled.size === 0;
-    return isWorthWaiting ? "again" : followed;
+    if (followed === "again" || (hasMissedVersion ? !writer.isOpenForLong : isJustOpened)) return "again";
+    if (growing.isSecondAttempt) return "changed";
+    // A file that is written anew only grows from here on. As an overwritten one, it would have to pause for each batch.
+    this.#growing = new GrowingFile(this, EMPTY, true);
+    return "again";
+  }
+
+  /** Whether a file that is known to be overwritten needs no wait for its close. One that has shrunk is written anew. */
+  #isOverwrittenAgain(): boolean {
+    if (!this.writer.isOverwritten || this.#growing !== undefined) return false;
+    return fstatSync(this.fd()).size >= (this.#image?.size ?? 0);
+  }
+
+  /** No call of the program is logged, so the image is hashed whole after each write. */
+  *#followOverwrites(): Steps {
+    this.writer.isOverwritten = true;
+    yield* this.#followMarks();
   }
 
   *#followMarks(): Steps {
@@ -282,8 +302,8 @@ export class TrackedFile extends FileAccess {
     if (this.markedImage?.blockBytes !== blockBytes) {
       this.#image = new MarkedImage(this, blockBytes, () => this.writer);
     }
-    // The write logs name inodes, so no search for vanished links is needed.
-    this.stamp = undefined;
+    // The write logs name inodes and mappings. Without them, only the stamp shows a vanished link or a past mapping.
+    if (this.context.writeLogs.isOn || this.hasBusyMapping) this.stamp = undefined;
     yield* this.markedImage!.refresh();
   }
 

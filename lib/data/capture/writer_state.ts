@@ -17,6 +17,8 @@ export class WriterState {
   closes = 0;
   /** The number of times that the file may have changed through a mapping. */
   unseenWrites = 0;
+  /** Whether the file has been overwritten while it stayed open, and no write log has said where. */
+  isOverwritten = false;
   #state: "closed" | "unsure" | "open" = "unsure";
   #hasUnclosedWrite = false;
   #closedAtMs = -Infinity;

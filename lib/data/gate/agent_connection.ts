@@ -33,10 +33,10 @@ export class AgentConnection {
   }
 
   /** Makes a blocking call. Throws UNAVAILABLE while the agent is absent, because connecting needs the event loop. */
-  callSync(method: string, args: readonly unknown[], timeoutMs: number): void {
+  callSync(method: string, args: readonly unknown[], timeoutMs: number): unknown {
     const client = this.#client;
     if (client === undefined) throw new CellError("UNAVAILABLE", "callSync cannot wait for the agent to start");
-    outsideCalls(() => client.callSync(method, args, { timeoutMs }));
+    return outsideCalls(() => client.callSync(method, args, { timeoutMs }));
   }
 
   /** Resolves when the agent is connected. A lost connection is reopened at once, because `callSync` cannot connect. */
@@ -56,7 +56,7 @@ export class AgentConnection {
     const link = await dialLocal(socket, { transport: "shm", secret: localSecret }).catch(() => dialUnix(socket));
     const client = createClient(link, { schema: PROCESS_SCHEMA, service: NUCLEUS, callerService: this.service });
     // Load the agent's schema now, because `callSync` needs the method's index in it.
-    await client.isStream("syncData").catch(() => link.close());
+    await client.isStream("confirmWrites").catch(() => link.close());
     if (client.draining) throw new CellError("UNAVAILABLE", "the agent does not answer");
     return client;
   }

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { answerWithin, DRAIN_GRACE_MS, MS } from "../../base/mod.ts";
 import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
 import { setOutputHold } from "../../rpc/mod.ts";
-import type { EventParty, PublishOutcome } from "../../service/agent_api/mod.ts";
+import type { EventParty, PublishOutcome, WriteCoverage } from "../../service/agent_api/mod.ts";
 import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
 import { sendEventsThrough } from "../../service/publishing/mod.ts";
 import type { Interceptor } from "../intercept/mod.ts";
@@ -10,7 +10,7 @@ import { MappingWatch, WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
 import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
-import { interceptWorker, type InterceptWorkerOptions } from "./intercept_program.ts";
+import { canIntercept, interceptWorker, type InterceptWorkerOptions } from "./intercept_program.ts";
 import { withLastParties } from "./late_outcomes.ts";
 import { OutputGate } from "./output_gate.ts";
 import { WorkerDiskSync } from "./worker_disk_sync.ts";
@@ -30,11 +30,13 @@ const FLUSH_MS_MAX = DRAIN_GRACE_MS;
 export interface GateOptions extends InterceptWorkerOptions {
   /** The patterns of `[cell.data] exclude`. */
   readonly exclude: readonly string[];
+  /** See `DataSettings.openFiles`. The program is intercepted only if this machine can. */
+  readonly hasOpenFiles: boolean;
 }
 
 /** The result of `installGate`. */
 export interface InstalledGate {
-  /** Defined with `open_files`. The service's program must be started through it. */
+  /** Defined if the writes are intercepted. The service's program must be started through it. */
   readonly interceptor: Interceptor | undefined;
   /** Waits for the outputs that are still held. Call it at the end of the drain. */
   drain(): Promise<void>;
@@ -46,10 +48,14 @@ export interface InstalledGate {
  */
 export async function installGate(options: GateOptions): Promise<InstalledGate> {
   const { service, fence, exclude, hasOpenFiles, hasLease, log } = options;
+  const isIntercepted = hasOpenFiles && await canIntercept(options);
+  if (hasOpenFiles && !isIntercepted) {
+    log("warn: this machine cannot intercept writes, so a file that changes in place is read whole before each answer");
+  }
   const folder = dataDirectory(service);
-  const watch = new WriteWatch(folder, exclude, hasOpenFiles);
+  const watch = new WriteWatch(folder, exclude, isIntercepted);
   // The interceptor learns of each mapping, so answers need not look at all processes.
-  const mappings = hasOpenFiles ? undefined : new MappingWatch();
+  const mappings = isIntercepted ? undefined : new MappingWatch();
   const { gate, journals } = await install({ service, fence, folder }, { watch, mappings }, hasLease, log);
   for (const journal of journals) journal.resume();
   const drain = async (): Promise<void> => {
@@ -58,7 +64,7 @@ export async function installGate(options: GateOptions): Promise<InstalledGate> 
     if (!flushed) log("warn: the agent has not stored all events in time. The service's next start publishes the rest");
     await answerWithin(Promise.allSettled(journals.map((journal) => journal.sweep())), LAST_SWEEP_MS_MAX);
   };
-  return { drain, interceptor: await interceptWorker(options, gate) };
+  return { drain, interceptor: await interceptWorker(options, gate, isIntercepted) };
 }
 
 /**
@@ -77,29 +83,33 @@ async function install(
 ): Promise<{ gate: OutputGate; journals: [EventJournal, DelayedJournal] }> {
   const { service, fence, folder } = owner;
   const agent = new AgentConnection(service);
+  const isSoleCopy = (): boolean => PermitFile.isSoleCopy(service, fence);
   const confirmer = new WriteConfirmer({
     agent: {
-      sync: () => agent.call("syncData", [service, fence]) as Promise<void>,
-      syncBlocking: (timeoutMs) => agent.callSync("syncData", [service, fence], timeoutMs),
+      sync: () => agent.call("confirmWrites", [service, fence]) as Promise<WriteCoverage>,
+      syncBlocking: (timeoutMs) => agent.callSync("confirmWrites", [service, fence], timeoutMs) as WriteCoverage,
     },
     disk: new WorkerDiskSync(folder, watch),
-    isSoleCopy: () => PermitFile.isSoleCopy(service, fence),
+    isSoleCopy,
   });
-  const gate = new OutputGate(service, {
+  const gate: OutputGate = new OutputGate(service, {
     hasChanged: () => {
-      const hasNewMapping = mappings?.hasNewMapping() ?? false;
-      return (watch?.hasChanged() ?? true) || hasNewMapping;
+      if (mappings?.hasNewMapping()) gate.onMapping();
+      return watch?.hasChanged() ?? true;
     },
     hasLease,
+    isSoleCopy,
     sync: async () => {
       const onSynced = watch?.unsynced.beginSync();
-      await confirmer.sync();
+      const coverage = await confirmer.sync();
       onSynced?.();
+      return coverage;
     },
     syncBlocking: () => {
       const onSynced = watch?.unsynced.beginSync();
-      confirmer.syncBlocking();
+      const coverage = confirmer.syncBlocking();
       onSynced?.();
+      return coverage;
     },
   });
   const ports: JournalPorts & DelayedPorts = {

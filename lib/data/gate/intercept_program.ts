@@ -16,27 +16,36 @@ export interface InterceptOptions extends Pick<InterceptorPorts, "launcher" | "l
 
 /** The worker whose program is to be intercepted. */
 export interface InterceptWorkerOptions extends InterceptOptions {
-  readonly hasOpenFiles: boolean;
   /** See `TrustingGate`. */
   readonly trustsFsync: boolean;
   hasLease(): boolean;
 }
 
+/** See `Interceptor.isSupported`. */
+export async function canIntercept({ launcher }: InterceptOptions): Promise<boolean> {
+  return (await import("../intercept/mod.ts")).Interceptor.isSupported(launcher);
+}
+
 /**
- * Returns the interceptor of a worker with `open_files`, whose program must not run yet. The folder `WRITE_LOGS` tells the
+ * Returns the interceptor of a worker that `isIntercepted`, whose program must not run yet. The folder `WRITE_LOGS` tells the
  * capture and the tasks how the running release writes, which may differ from the newest release.
  */
 export async function interceptWorker(
   options: InterceptWorkerOptions,
   gate: OutputGate,
+  isIntercepted: boolean,
 ): Promise<Interceptor | undefined> {
-  const { hasOpenFiles, trustsFsync, hasLease } = options;
+  const { trustsFsync, hasLease } = options;
   const folder = dataDirectory(options.service);
-  if (!hasOpenFiles) return void rmSync(join(folder, WRITE_LOGS), { recursive: true, force: true });
+  if (!isIntercepted) return void rmSync(join(folder, WRITE_LOGS), { recursive: true, force: true });
   const { removePidFiles, SynchronousWrites } = await import("../intercept/mod.ts");
   for (const path of removePidFiles(folder)) options.log(`removed ${path}, which an earlier process has left`);
   const writes = trustsFsync ? new SynchronousWrites() : undefined;
-  const interceptor = await intercept(options, (isForced) => gate.durable(isForced), writes);
+  const interceptor = await intercept(options, {
+    durable: () => gate.arrived(),
+    onMapping: () => gate.onMapping(),
+    synchronousWrites: writes,
+  });
   if (writes === undefined) gate.onOutput = (): void => interceptor.onOutput();
   else setOutputHold(new TrustingGate(gate, { hasSynchronousWrite: () => writes.hasNew(), hasLease }));
   return interceptor;
@@ -48,23 +57,23 @@ export async function interceptTask(
   hasOpenFiles: boolean,
 ): Promise<Interceptor | undefined> {
   const { service, fence } = options;
-  if (!hasOpenFiles && !existsSync(join(dataDirectory(service), WRITE_LOGS))) return undefined;
+  const isWorkerIntercepted = existsSync(join(dataDirectory(service), WRITE_LOGS));
+  if (!isWorkerIntercepted && !(hasOpenFiles && await canIntercept(options))) return undefined;
   const agent = new AgentConnection(service);
-  return await intercept(options, async () => void await agent.call("syncData", [service, fence]));
+  return await intercept(options, { durable: async () => void await agent.call("syncData", [service, fence]) });
 }
 
 async function intercept(
   { service, fence, launcher, log }: InterceptOptions,
-  durable: InterceptorPorts["durable"],
-  synchronousWrites?: InterceptorPorts["synchronousWrites"],
+  ports: Pick<InterceptorPorts, "durable" | "onMapping" | "synchronousWrites">,
 ): Promise<Interceptor> {
   const { Interceptor } = await import("../intercept/mod.ts");
   return new Interceptor({
+    ...ports,
     folder: dataDirectory(service),
     launcher,
-    synchronousWrites,
     // The program's own sync is all that a sole copy needs.
-    durable: (isForced) => PermitFile.isSoleCopy(service, fence) ? Promise.resolve() : durable(isForced),
+    durable: () => PermitFile.isSoleCopy(service, fence) ? Promise.resolve() : ports.durable(),
     log,
     exit: () => process.exit(1),
   });

@@ -10,15 +10,16 @@
  * have begun after the last write that preceded the frame. Later writes do not delay the frame. A failed sync fails the
  * calls of all held frames, and the next output starts a new sync.
  *
- * A write through a shared mapping causes no event. So a new mapping counts as a write (`MappingWatch`), and its sync
- * ends when the store records the file as unprotected.
+ * **No frame leaves while the followers lack a file.** A write through a shared mapping causes no event. So a new mapping
+ * counts as a write (`MappingWatch`), and its sync names the file. From then on each output starts a sync, and fails
+ * until one is complete.
  *
  * **A sole copy does not wait for a late agent** (`WriteConfirmer`). While no other copy counts and no other node may take
  * over, the agent leaves a mark in the permit file. A worker that finds the mark *after* a write may sync that write to
  * the disk by itself. The agent removes the mark before it reads the batch with which another copy begins to count, so
  * that batch has every such write. Copies and backups receive differences, so they need no record of these writes.
  *
- * **With `open_files`, the program's syncs wait like outputs** (`intercept_program.ts`). With `trust_fsync` they wait in
+ * **An intercepted program's syncs wait like outputs** (`intercept_program.ts`). With `trust_fsync` they wait in
  * place of the outputs (`TrustingGate`), and the invariant covers only the writes that the program has synced. Such a worker runs no code of the service, so every `fsync` is intercepted. Published events still wait for all writes.
  *
  * **Events** go to the agent, whose links have no gate. `EventJournal` holds them back instead, and stores them for the

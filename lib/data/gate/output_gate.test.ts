@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { KIB } from "../../base/mod.ts";
 import { settled } from "../../base/testing/mod.ts";
 import { QUEUE_HIGH_BYTES } from "../../net/mod.ts";
@@ -17,18 +17,22 @@ import {
   until,
 } from "../../rpc/testing/test_service.ts";
 import { takeLinks, testOverTransports } from "../../rpc/testing/test_transports.ts";
-import { OutputGate } from "./output_gate.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
+import { OutputGate, UNCOVERED_WAIT_MS } from "./output_gate.ts";
 
 /** A gate whose syncs the test ends. */
 class Stage {
   isWritten = false;
   hasLease = true;
+  isSoleCopy = false;
+  coverage: WriteCoverage = { hasFollowers: true, uncovered: null };
   readonly syncs: PromiseWithResolvers<void>[] = [];
   readonly gate = new OutputGate("demo", {
     hasChanged: () => [this.isWritten, this.isWritten = false][0]!,
     hasLease: () => this.hasLease,
-    sync: () => this.syncs[this.syncs.push(Promise.withResolvers()) - 1]!.promise,
-    syncBlocking: () => {},
+    isSoleCopy: () => this.isSoleCopy,
+    sync: () => this.syncs[this.syncs.push(Promise.withResolvers()) - 1]!.promise.then(() => this.coverage),
+    syncBlocking: () => this.coverage,
   });
 
   async endSync(error?: string): Promise<void> {
@@ -160,4 +164,53 @@ test("a held request counts as not started when its connection is lost", async (
   const failed = failure(pair.client.call("get", []));
   pair.serverLink.destroy();
   expect((await failed).data).toEqual({ started: false });
+});
+
+const MAPPED: WriteCoverage = { hasFollowers: true, uncovered: { path: "table", reason: "it is mapped" } };
+
+test("an output outwaits a brief mapping, during which the program's syncs go on", async () => {
+  const stage = new Stage();
+  using _stillClock = spyOn(performance, "now").mockReturnValue(0);
+  const output = stage.gate.check()!;
+  const programSync = stage.gate.arrived();
+  stage.coverage = MAPPED;
+  await stage.endSync();
+  await programSync;
+  expect(output.outcome).toBeUndefined();
+  stage.coverage = { hasFollowers: true, uncovered: null };
+  await stage.endSync();
+  expect([output.outcome, stage.gate.check()]).toEqual(["synced", undefined]);
+});
+
+test("each output fails while the followers lack a file, although no event shows a write", async () => {
+  const stage = new Stage();
+  using clock = spyOn(performance, "now").mockReturnValue(0);
+  stage.coverage = MAPPED;
+  const first = stage.gate.check()!;
+  await stage.endSync();
+  clock.mockReturnValue(UNCOVERED_WAIT_MS);
+  await stage.endSync();
+  const second = stage.gate.check()!;
+  await stage.endSync();
+  for (const { outcome } of [first, second]) {
+    expect(String(outcome)).toContain('"table" cannot be copied: it is mapped');
+  }
+  expect(() => stage.gate.syncBlocking()).toThrow("cannot be copied");
+});
+
+test("a mapping of a sole copy is checked again when the service gets followers", async () => {
+  const stage = new Stage();
+  stage.isSoleCopy = true;
+  stage.coverage = { hasFollowers: false, uncovered: null };
+  stage.gate.onMapping();
+  stage.gate.check();
+  await stage.endSync();
+  expect(stage.gate.check()).toBeUndefined();
+  stage.isSoleCopy = false;
+  for (const hasFollowers of [false, true]) {
+    expect(stage.gate.check()).toBeDefined();
+    stage.coverage = { hasFollowers, uncovered: null };
+    await stage.endSync();
+  }
+  expect(stage.gate.check()).toBeUndefined();
 });

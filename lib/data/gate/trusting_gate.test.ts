@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { settled } from "../../base/testing/mod.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import { SynchronousWrites } from "../intercept/mod.ts";
 import { OutputGate } from "./output_gate.ts";
 import { TrustingGate } from "./trusting_gate.ts";
@@ -9,14 +10,16 @@ const THREAD = 7;
 /** A gate of a folder that never stops changing. The test ends its syncs. */
 class Stage {
   hasLease = true;
+  coverage: WriteCoverage = { hasFollowers: true, uncovered: null };
   readonly writes = new SynchronousWrites();
   readonly #syncs: PromiseWithResolvers<void>[] = [];
   readonly gate = new TrustingGate(
     new OutputGate("demo", {
       hasChanged: () => true,
       hasLease: () => this.hasLease,
-      sync: () => this.#syncs[this.#syncs.push(Promise.withResolvers()) - 1]!.promise,
-      syncBlocking: () => {},
+      isSoleCopy: () => false,
+      sync: () => this.#syncs[this.#syncs.push(Promise.withResolvers()) - 1]!.promise.then(() => this.coverage),
+      syncBlocking: () => this.coverage,
     }),
     { hasSynchronousWrite: () => this.writes.hasNew(), hasLease: () => this.hasLease },
   );
@@ -67,4 +70,11 @@ test("all outputs wait until a sync has succeeded that began after the end of a 
   expect(gate.check()).toMatchObject({ outcome: undefined });
   await stage.endSync();
   expect(gate.check()).toBeUndefined();
+});
+
+test("no output passes while the followers lack a file", async () => {
+  const stage = await Stage.afterFirstSync();
+  stage.coverage = { hasFollowers: true, uncovered: { path: "table", reason: "it is mapped" } };
+  expect(() => stage.gate.syncBlocking()).toThrow("cannot be copied");
+  expect(stage.gate.check()).toBeDefined();
 });

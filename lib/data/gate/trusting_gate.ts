@@ -14,7 +14,8 @@ export interface TrustingPorts {
 
 /**
  * The gate of a program with `trust_fsync`. The program's syncs return only when the copies have its writes, so its
- * outputs need not wait again. They wait at the `OutputGate` only without the lease, or after a synchronous write.
+ * outputs need not wait again. They wait at the `OutputGate` only without the lease, after a synchronous write, or
+ * while a file cannot be copied.
  */
 export class TrustingGate implements OutputHold {
   /** The round that covers the last synchronous write. Every output waits for it, since any may reveal that write. */
@@ -29,7 +30,8 @@ export class TrustingGate implements OutputHold {
   /** See `OutputGate.check`. */
   check(): SyncRound | undefined {
     const hasFailed = this.#round?.outcome instanceof CellError;
-    if (this.ports.hasSynchronousWrite() || !this.ports.hasLease() || hasFailed) this.#round = this.gate.check();
+    const mustWait = this.ports.hasSynchronousWrite() || !this.ports.hasLease() || this.gate.isInDoubt;
+    if (mustWait || hasFailed) this.#round = this.gate.check();
     return this.#round?.outcome === "synced" ? undefined : this.#round;
   }
 

@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import { PATIENCE_MS, WriteConfirmer } from "./write_confirmer.ts";
 
 let syncs: string[];
 let isSoleCopy: boolean;
-let answer: PromiseWithResolvers<void>;
+let answer: PromiseWithResolvers<WriteCoverage>;
 let confirmer: WriteConfirmer;
 
 beforeEach(() => {
@@ -26,7 +27,7 @@ beforeEach(() => {
 });
 afterEach(() => void jest.useRealTimers());
 
-function syncPastPatience(): Promise<void> {
+function syncPastPatience(): Promise<WriteCoverage> {
   const synced = confirmer.sync();
   jest.advanceTimersByTime(PATIENCE_MS);
   return synced;

@@ -1,4 +1,5 @@
 import { answerWithin, MS, SECOND } from "../../base/mod.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import { isAgentAway } from "./agent_connection.ts";
 
 /** How long the worker of a sole copy waits for the agent before it goes on alone. */
@@ -8,11 +9,12 @@ export const PATIENCE_MS: number = 500 * MS;
  * in-sync set. A worker that blocks much longer misses its heartbeats and its lease.
  */
 const BLOCKING_MS_MAX = 3 * SECOND;
+const ALONE: WriteCoverage = { hasFollowers: false, uncovered: null };
 
 /** The dependencies of `WriteConfirmer`. */
 export interface ConfirmerPorts {
   /** Has the agent sync all copies. `sync` waits for an absent agent. */
-  readonly agent: { sync(): Promise<void>; syncBlocking(timeoutMs: number): void };
+  readonly agent: { sync(): Promise<WriteCoverage>; syncBlocking(timeoutMs: number): WriteCoverage };
   /** Syncs this node's copy alone. */
   readonly disk: { sync(): Promise<void>; syncBlocking(): void };
   /** See `PermitFile.isSoleCopy`. */
@@ -27,13 +29,16 @@ export class WriteConfirmer {
   constructor(private readonly ports: ConfirmerPorts) {}
 
   /** Resolves when all copies that count have the writes from before this call. */
-  async sync(): Promise<void> {
+  async sync(): Promise<WriteCoverage> {
     const { agent, disk } = this.ports;
-    if (await this.unlessLate(() => agent.sync()) === "late") await disk.sync();
+    const coverage = await this.unlessLate(() => agent.sync());
+    if (coverage !== "late") return coverage;
+    await disk.sync();
+    return ALONE;
   }
 
   /** Like `sync`, but blocks. */
-  syncBlocking(): void {
+  syncBlocking(): WriteCoverage {
     const { agent, disk, isSoleCopy } = this.ports;
     if (!isSoleCopy()) return agent.syncBlocking(BLOCKING_MS_MAX);
     try {
@@ -43,6 +48,7 @@ export class WriteConfirmer {
       void this.#countAsLate(agent.sync());
     }
     disk.syncBlocking();
+    return ALONE;
   }
 
   /**

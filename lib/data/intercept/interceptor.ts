@@ -1,7 +1,7 @@
 import { closeSync, readFileSync } from "node:fs";
 import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
-import { CallListener } from "../../host/sys/file_calls/mod.ts";
+import { CallListener, canInterceptChildren } from "../../host/sys/file_calls/mod.ts";
 import { bootMs, isHungUp, isReadableWithin, receiveDescriptors, socketPair } from "../../host/sys/mod.ts";
 import { AnswerPause } from "./answer_pause.ts";
 import type { ListenerJob, ListenerReport } from "./listener_thread.ts";
@@ -19,8 +19,10 @@ export interface InterceptorPorts {
   readonly folder: string;
   /** The command that calls `runLauncher`. */
   readonly launcher: readonly string[];
-  /** Resolves when the copies have all earlier writes. `isForced` says that there is news without a file event. */
-  durable(isForced: boolean): Promise<void>;
+  /** Resolves when the copies have all earlier writes that can be copied. */
+  durable(): Promise<void>;
+  /** Called before `durable` if a program is about to map a file for writing, which causes no file event. */
+  readonly onMapping?: () => void;
   /** Counts the programs' writes with `O_DSYNC` and the like. Finding them costs each write three system calls. */
   readonly synchronousWrites?: SynchronousWrites | undefined;
   log(line: string): void;
@@ -34,6 +36,11 @@ export class Interceptor {
   #isStalled = false;
 
   constructor(private readonly ports: InterceptorPorts) {}
+
+  /** Whether `wrap` works on this machine. Throws if the launcher cannot start. */
+  static isSupported(launcher: readonly string[]): boolean {
+    return canInterceptChildren(launcher) && hasOwnProc();
+  }
 
   /** Whether the program says that it is still recovering, although its port may be open. */
   isRecovering(): boolean {
@@ -50,8 +57,7 @@ export class Interceptor {
    * other pids than the notifications.
    */
   wrap(launch: Launch): Launch {
-    // This line has a further pid for each namespace between that of /proc and this process's.
-    if (/^NSpid:\t\d+\t/m.test(readFileSync("/proc/self/status", "latin1"))) {
+    if (!hasOwnProc()) {
       throw new CellError("FAILED_PRECONDITION", "open_files needs the /proc of this process's own pid namespace");
     }
     const { launcher, log, exit } = this.ports;
@@ -80,7 +86,8 @@ export class Interceptor {
     const onReport = async (data: ListenerReport): Promise<void> => {
       if ("warning" in data) return this.ports.log(`warn: ${data.warning}`);
       const beganAtMs = bootMs();
-      await retryWithin(Infinity, () => files.disposed ? Promise.resolve() : this.#sync(data.isForced), () => true);
+      if (data.isMapping) this.ports.onMapping?.();
+      await retryWithin(Infinity, () => files.disposed ? Promise.resolve() : this.#sync(), () => true);
       this.#pause.onSynced(data.thread, beganAtMs, bootMs());
       if (!files.disposed) listener.answer(data.id);
     };
@@ -92,9 +99,9 @@ export class Interceptor {
     if (!isHungUp(listenerFd)) throw new CellError("INTERNAL", "the thread that records them has ended");
   }
 
-  async #sync(isForced: boolean): Promise<void> {
+  async #sync(): Promise<void> {
     try {
-      await this.ports.durable(isForced);
+      await this.ports.durable();
       if (this.#isStalled) this.ports.log("the program's syncs go on");
       this.#isStalled = false;
     } catch (error) {
@@ -103,4 +110,9 @@ export class Interceptor {
       throw error;
     }
   }
+}
+
+function hasOwnProc(): boolean {
+  // This line has a further pid for each namespace between that of /proc and this process's.
+  return !/^NSpid:\t\d+\t/m.test(readFileSync("/proc/self/status", "latin1"));
 }

@@ -38,7 +38,7 @@ export interface ListenerJob {
 }
 
 /** A call that the receiver has to answer after `InterceptorPorts.durable`, or a line for the service's log. */
-export type ListenerReport = { readonly id: bigint; readonly thread: number; readonly isForced: boolean } | {
+export type ListenerReport = { readonly id: bigint; readonly thread: number; readonly isMapping: boolean } | {
   readonly warning: string;
 };
 
@@ -88,9 +88,9 @@ class CallRecorder {
     }
   }
 
-  #awaitCopies({ id, thread }: Notification, isForced: boolean): void {
+  #awaitCopies({ id, thread }: Notification, isMapping: boolean): void {
     this.#unsyncedWrites = 0;
-    report({ id, thread, isForced });
+    report({ id, thread, isMapping });
   }
 
   #recordMapping(notification: Notification): void {

@@ -1,5 +1,5 @@
 /**
- * Runs a program with `[cell.data] open_files` so that files which it changes in place can be copied. inotify tells which
+ * Runs a database server, or a program with `open_files`, so that its files need not be read whole. inotify tells which
  * files have changed. This module adds which bytes, a way to make the program pause, and syncs that wait for the copies.
  *
  *     the program ── write ──▶ a thread of the worker ── the range ──▶ write log ──▶ the agent's capture
@@ -16,7 +16,7 @@
  *   cost a reading of whole files, and never a change.
  * - The capture counts each file's writes, and so notices those of outside processes (`capture/outside_writes.ts`). On a
  *   full disk the program has no log, and counts as one of them.
- * - A mapping that can change a file waits until the store has that file as unprotected.
+ * - A mapping that can change a file waits until the store has that file as unprotected, and the gate knows of it.
  * - No program outlives its listener, without which every write fails: the worker ends then.
  * - A sync never fails for want of copies, because databases abort then. It waits.
  * - A *hold* delays the program's writes, and expires by itself. Soundness does not depend on it: the capture checks by

@@ -1,5 +1,5 @@
 import { backoffMs, CellError, hasReason, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import type { Capture, ChangeReader } from "../capture/mod.ts";
+import type { Capture, ChangeReader, UnprotectedFile } from "../capture/mod.ts";
 import { type Change, encodeChanges, type FileTable } from "../changes/mod.ts";
 import type { OwnerRecord, Progress } from "./owner_record.ts";
 import { PIECE_BYTES, Pipeline } from "./pipeline.ts";
@@ -69,6 +69,10 @@ export class CopyLink {
   copied: FileTable | undefined;
   /** The last batch that the follower has stored in this session. */
   stored: Progress | undefined;
+  /** The files that the follower's last batch has left out. */
+  lacking: readonly UnprotectedFile[] = [];
+  /** Why the owner's own folder could not be read. It is cleared after a successful batch. */
+  readError: string | undefined;
   /**
    * The number of the last sync request (ticket) that the follower has confirmed in this session, or 0 before its first
    * batch.
@@ -179,7 +183,7 @@ export class CopyLink {
     this.#owesSinceMs = owedSinceMs;
     this.copied = undefined;
     this.stored = undefined;
-    const reader = owner.capture.reader(table);
+    const reader = owner.capture.reader(table, { refusesMixtures: true });
     const previousReader = this.#reader;
     this.#reader = reader;
     previousReader?.[Symbol.dispose]();
@@ -287,11 +291,13 @@ export class CopyLink {
       await pipeline.drain();
     }
     const { sent } = pipeline;
+    const { lacking } = reader;
     pipeline.endBatch(() => {
       if (hasChanges) this.stored = { epoch: owner.header.epoch, counter };
       if (batch === session.batches) this.copied = reader.table;
       // The follower owes a further answer only if a later batch is in flight.
       this.#owesSinceMs = pipeline.sent > sent ? this.#nowMs() : undefined;
+      this.lacking = lacking;
       this.#onDurable(ticket, beganAtMs);
     });
   }
@@ -313,6 +319,9 @@ export class CopyLink {
         sinceMs = this.#nowMs();
         this.#readAtMs = sinceMs;
       }
+    } catch (error) {
+      this.readError = toCellError(error).message;
+      throw error;
     } finally {
       endReading();
     }
@@ -323,7 +332,7 @@ export class CopyLink {
     this.#synced = ticket;
     this.#lastBatchMs = this.#nowMs() - beganAtMs;
     this.failures = 0;
-    this.error = undefined;
+    this.error = this.readError = undefined;
     this.isFull = false;
     this.#progressUntilMs = Math.min(this.#progressUntilMs, this.#nowMs() + SYNC_MS_MAX);
     this.owner.onSynced(this.id!, ticket);

@@ -46,7 +46,7 @@
  *   copies, which skips its own disk sync. So after a crash it does not resume as the owner, and catches up as a
  *   follower.
  * - A batch that lacks an unprotected file is completed only while the record forbids a failover. That mark stays until
- *   all followers have the file (`unprotected_mark.ts`).
+ *   all followers have the file (`unprotected_mark.ts`). The worker learns of the file, and fails its calls.
  * - A copy accepts no batch of an epoch below the highest that it has seen.
  * - Files that may hold writes which the owner lacks are set aside before a batch changes them.
  */

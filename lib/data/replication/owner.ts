@@ -1,4 +1,5 @@
 import { alignedDelayMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { Claim } from "./claim.ts";
@@ -116,6 +117,21 @@ export class Owner implements LinkOwner {
         reject,
       });
     });
+  }
+
+  /** Returns what the followers that are in sync have of the confirmed writes. */
+  coverage(): WriteCoverage {
+    const followers = [...this.links.values()].filter(({ id = "" }) => this.isInSync(id));
+    const uncovered = followers.find(({ lacking }) => lacking.length > 0)?.lacking[0];
+    return { hasFollowers: followers.length > 0, uncovered: uncovered ?? null };
+  }
+
+  /** Why calls fail although enough copies are in sync; undefined if they do not. */
+  get uncopiedReason(): string | undefined {
+    const { uncovered } = this.coverage();
+    if (uncovered !== null) return `${JSON.stringify(uncovered.path)} cannot be copied: ${uncovered.reason}`;
+    return this.links.values().find(({ id = "", readError }) => readError !== undefined && this.isInSync(id))
+      ?.readError;
   }
 
   /** Starts sending the folder's changes to the copies, and returns the number (ticket) of this sync request. */
@@ -280,6 +296,8 @@ export class Owner implements LinkOwner {
     const { ports } = this;
     const behind = this.#linksBehind(ticket);
     if (behind.length === 0) return "too few copies are in sync";
+    const readError = behind.find((link) => link.readError !== undefined)?.readError;
+    if (readError !== undefined) return readError;
     return behind.some((link) => link.isReadStalled)
       ? `reading the data folder on ${ports.nodeName(ports.nodeId())} makes no progress`
       : `it has not reached ${behind.map(({ node }) => ports.nodeName(node)).join(", ")}`;

@@ -1,5 +1,6 @@
 import { CellError, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Exemption } from "../../fleet/core/mod.ts";
+import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import {
   type Claim,
   claim,
@@ -181,10 +182,12 @@ export class Replica {
    * Like `Owner.sync`. `fence` is the worker's fencing token. After an agent restart, it waits until this node is the
    * owner again.
    */
-  async sync(fence: number): Promise<void> {
+  async sync(fence: number): Promise<WriteCoverage> {
     if (this.owner === undefined) await this.#until(() => this.owner !== undefined || !this.#isResuming, RESUME_MS_MAX);
     if (this.owner?.header.fence !== fence) throw notOwner();
-    await this.owner.sync();
+    const { owner } = this;
+    await owner.sync();
+    return owner.coverage();
   }
 
   /** Stops the service, runs `work` on the folder, and resolves when all copies have the result. */

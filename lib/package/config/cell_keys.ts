@@ -311,15 +311,15 @@ export const CELL_KEYS = {
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",
     }),
     openFiles: cellKey("cell.data.open_files", { true: "0.3.0" }, BOOLEAN, {
-      default: false,
+      unset: "on for a program with `[cell.tcp]`, where the machine allows it",
       doc:
-        "Whether Cell copies [files that the program changes in place](../services/open-files.md), as PostgreSQL does. `start_timeout` then defaults to 10 minutes.",
+        "Whether Cell [intercepts the program's writes](../services/open-files.md), so that it need not reread a file that changes in place. `start_timeout` then defaults to 10 minutes. With `true`, the service runs only on nodes that can intercept.",
     }),
     trustFsync: cellKey("cell.data.trust_fsync", { true: "0.4.0" }, BOOLEAN, {
       default: false,
       insteadOfUpgrade: "remove the line `trust_fsync = true` from cell.toml",
       doc:
-        "With `open_files`: whether answers wait only for the writes that the program has synced. Set it only if the program syncs before it answers or shows a change, as PostgreSQL does.",
+        "Whether answers wait only for the writes that the program has synced. It implies `open_files = true`. Set it only if the program syncs before it answers or shows a change, as PostgreSQL does.",
     }),
     // Cell 0.2.0 always behaves as with `wal = true`.
     wal: cellKey("cell.data.wal", { false: "0.3.0" }, BOOLEAN, {

@@ -1,18 +1,32 @@
 import { type KeyReader, type Values, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import { DATA_TABLE } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
+import { programSettings } from "./program_settings.ts";
 
 /** The settings of `[cell.data]`. */
-export type DataSettings = Values<typeof CELL_KEYS.data>;
+export type DataSettings = Values<typeof CELL_KEYS.data> & { readonly openFiles: boolean };
 
 /** Returns the `[cell.data]` settings of a manifest or configuration, or undefined if it has no such table. */
-export function dataSettings({ settings }: { readonly settings?: WrittenSettings }): DataSettings | undefined {
-  return settings?.[DATA_TABLE] === undefined ? undefined : valuesOrDefaults(CELL_KEYS.data, settings);
+export function dataSettings(source: { readonly settings?: WrittenSettings }): DataSettings | undefined {
+  if (source.settings?.[DATA_TABLE] === undefined) return undefined;
+  const values = valuesOrDefaults(CELL_KEYS.data, source.settings);
+  return { ...values, openFiles: values.openFiles ?? isDatabaseServer(source) };
+}
+
+/** Whether a release runs only on nodes that can intercept writes. A database server without the key runs on any. */
+export function requiresInterception({ settings }: { readonly settings?: WrittenSettings }): boolean {
+  return valuesOrDefaults(CELL_KEYS.data, settings).openFiles === true;
 }
 
 /** Returns the settings of an empty `[cell.data]`. */
 export function defaultDataSettings(): DataSettings {
-  return valuesOrDefaults(CELL_KEYS.data);
+  return { ...valuesOrDefaults(CELL_KEYS.data), openFiles: false };
+}
+
+/** Whether a program serves TCP and no HTTP. Intercepting any other program would slow its SQLite and its sockets. */
+function isDatabaseServer(source: { readonly settings?: WrittenSettings }): boolean {
+  const { command, isTcp, http } = programSettings(source);
+  return command !== undefined && isTcp && http === undefined;
 }
 
 /** Returns the data settings as written in a `cell.toml`. Throws for keys that contradict each other. */
@@ -26,9 +40,14 @@ export function writtenDataSettings(reader: KeyReader): WrittenSettings {
     );
   }
   const cell = reader.table("cell");
-  if (openFiles && cell?.["command"] === undefined && cell?.["image"] === undefined) {
-    throw reader.refused(["cell", "data", "open_files"], "it needs a program of its own: set [cell] command or image");
+  if ((openFiles || trustFsync) && cell?.["command"] === undefined && cell?.["image"] === undefined) {
+    const key = openFiles ? "open_files" : "trust_fsync";
+    throw reader.refused(["cell", "data", key], "it needs a program of its own: set [cell] command or image");
   }
-  if (trustFsync && !openFiles) throw reader.refused(["cell", "data", "trust_fsync"], "it needs open_files = true");
-  return { [DATA_TABLE]: {}, ...reader.written(CELL_KEYS.data) };
+  if (trustFsync && openFiles === false) {
+    throw reader.refused(["cell", "data", "trust_fsync"], "it cannot be combined with open_files = false");
+  }
+  // Only an intercepted sync can wait for the copies, so such a program needs a node that intercepts.
+  const implied = trustFsync && { [CELL_KEYS.data.openFiles.path]: true };
+  return { [DATA_TABLE]: {}, ...implied, ...reader.written(CELL_KEYS.data) };
 }

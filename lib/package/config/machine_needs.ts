@@ -18,7 +18,7 @@ import {
   STAY_UP_CONDITION,
 } from "../../base/mod.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
-import { dataSettings } from "../config/data_settings.ts";
+import { dataSettings, requiresInterception } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { type PackageManifest, PROGRAM_FORMAT, runsOn } from "../format/mod.ts";
 import { imagesOfPackage, sharedPlatforms } from "./package_images.ts";
@@ -44,7 +44,7 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...data?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
     ...data?.failoverAfterMs === undefined ? [] : [failoverAfterCondition(data.failoverAfterMs)],
     ...data?.stayUp && data.failover === undefined ? [STAY_UP_CONDITION] : [],
-    ...data?.openFiles ? [OPEN_FILES_CONDITION] : [],
+    ...requiresInterception(manifest) ? [OPEN_FILES_CONDITION] : [],
     ...hasSchedule ? [conditionFor("schedules")] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
     ...versionNeeds(manifest, env).map(({ condition }) => condition),

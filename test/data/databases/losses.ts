@@ -82,7 +82,13 @@ class History {
     parts.defer(() => this.#copier[Symbol.asyncDispose]());
     await this.#startCopier();
     const server = parts.use(
-      new Server(folder, database.command(port), join(this.top, "log"), () => this.#copier.sync()),
+      new Server(
+        folder,
+        database.command(port),
+        join(this.top, "log"),
+        () => this.#copier.sync(),
+        !database.isUnfiltered,
+      ),
     );
     const ledger = await retryWithin(MINUTE, () => database.connect(port), () => !server.hasEnded && !this.#failure)
       .catch((error: unknown) => Promise.reject(this.#failure ?? error));
@@ -127,7 +133,12 @@ class History {
         this.acknowledged.add(id);
       });
     }
-    void repeat(() => this.random.pick(ledger.chores)().then(() => void this.chores++));
+    void repeat(async () => {
+      await this.random.pick(ledger.chores)();
+      // Nothing else makes such a program pause.
+      if (this.database.isUnfiltered) await retryWithin(MINUTE, () => this.#passGate(server), () => !lost.aborted);
+      this.chores++;
+    });
   }
 
   /** Waits like an answer in a worker. Throws if its sync fails. */

@@ -1,7 +1,7 @@
 /**
  * Four databases lose their owner at random moments, and go on from the copy. The filter, the capture and the follower's
  * journal are the product's. The network and the store are left out, so that a loss waits for no lease. Answers wait
- * only as with `trust_fsync`, so the databases also pass without that key.
+ * only as with `trust_fsync`, so the databases also pass without that key. In a soak, PostgreSQL also runs without the filter.
  *
  * @soak 30 minutes
  */
@@ -19,6 +19,7 @@ const SEED = propertySeeds().at(-1)!;
 
 describe.skipIf(cannotLoseOwners() || lacksDatabases())("random losses", () => {
   const postgresWithDsyncAtFullGate = { ...postgresWithDsync, isGated: true };
+  const postgresUnfiltered = { ...postgres, isGated: true, isUnfiltered: true } as const;
   test.each(
     Object.entries({
       postgres,
@@ -26,7 +27,7 @@ describe.skipIf(cannotLoseOwners() || lacksDatabases())("random losses", () => {
       redis,
       mariadb,
       bbolt,
-      ...IS_SOAK && { postgresWithDsyncAtFullGate },
+      ...IS_SOAK && { postgresWithDsyncAtFullGate, postgresUnfiltered },
     }),
   )(
     "%s keeps every acknowledged write",

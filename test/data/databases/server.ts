@@ -5,6 +5,7 @@ import { TrustingGate } from "../../../lib/data/gate/trusting_gate.ts";
 import { Interceptor, removePidFiles, SynchronousWrites } from "../../../lib/data/intercept/mod.ts";
 import { LAUNCHER } from "../../../lib/data/intercept/testing/mod.ts";
 import { WriteWatch } from "../../../lib/data/watch/mod.ts";
+import type { WriteCoverage } from "../../../lib/service/agent_api/mod.ts";
 import { ENV } from "./programs/database.ts";
 
 /** Runs a program as a normal user in its own eyes, and as pid 1, so that one signal kills all its processes. */
@@ -17,7 +18,9 @@ export const ISOLATED: readonly string[] = [
   "--kill-child",
 ];
 
-/** A database under the filter, as a worker runs it. Its answers do not pass the gate by themselves. */
+const COVERED: WriteCoverage = { hasFollowers: true, uncovered: null };
+
+/** A database, as a worker runs it. Its answers do not pass the gate by themselves. */
 export class Server implements AsyncDisposable {
   readonly gate: OutputGate;
   /** The gate of `trust_fsync`. */
@@ -25,32 +28,45 @@ export class Server implements AsyncDisposable {
   readonly #process: Bun.Subprocess;
   readonly #watch: WriteWatch;
 
-  constructor(folder: string, command: readonly string[], logPath: string, sync: () => Promise<void>) {
+  constructor(
+    folder: string,
+    command: readonly string[],
+    logPath: string,
+    sync: () => Promise<void>,
+    isIntercepted: boolean,
+  ) {
     removePidFiles(folder);
-    const watch = this.#watch = new WriteWatch(folder, [], true);
+    const watch = this.#watch = new WriteWatch(folder, [], isIntercepted);
     const gate = this.gate = new OutputGate("ledger", {
       hasChanged: () => watch.hasChanged(),
       hasLease: () => true,
-      sync,
-      syncBlocking() {},
+      isSoleCopy: () => false,
+      sync: () => sync().then(() => COVERED),
+      syncBlocking: () => COVERED,
     });
     const synchronousWrites = new SynchronousWrites();
     this.trustingGate = new TrustingGate(gate, {
       hasSynchronousWrite: () => synchronousWrites.hasNew(),
       hasLease: () => true,
     });
-    const launch = new Interceptor({
+    const interceptor = new Interceptor({
       folder,
       launcher: LAUNCHER,
-      durable: (isForced) => gate.durable(isForced),
+      durable: () => gate.arrived(),
+      onMapping: () => gate.onMapping(),
       synchronousWrites,
       log: (line) => line.startsWith("error") && console.error(line),
       // After a power cut, the disk refuses the record of a last write. At other times the clients notice the end.
       exit: () => void this.kill(),
-    })
-      .wrap({ command: [...ISOLATED, ...command], env: ENV, files: [], folder });
+    });
+    const plain = { command: [...ISOLATED, ...command], env: ENV, files: [], folder };
+    const launch = isIntercepted ? interceptor.wrap(plain) : plain;
     const log = openSync(logPath, "w");
-    this.#process = Bun.spawn([...launch.command], { env: launch.env, stdio: ["ignore", log, log, ...launch.files] });
+    this.#process = Bun.spawn([...launch.command], {
+      cwd: folder,
+      env: launch.env,
+      stdio: ["ignore", log, log, ...launch.files],
+    });
     for (const fd of [log, ...launch.files]) closeSync(fd);
   }
 

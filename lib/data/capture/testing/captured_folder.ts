@@ -14,6 +14,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { KIB } from "../../../base/mod.ts";
 import { encodeChanges, FileTable, FolderWriter, removeTreeSync, scanFolder } from "../../changes/mod.ts";
+import type { ReaderOptions } from "../capture_interface.ts";
 import {
   type Capture,
   type CaptureOptions,
@@ -115,8 +116,8 @@ export class CapturedFolder implements Disposable {
     for (const fd of this.#fds.splice(0)) closeSync(fd);
   }
 
-  newCopy(table: FileTable = new FileTable()): TestCopy {
-    return new TestCopy(mkdtempSync(join(this.top, "copy-")), this.capture.reader(table));
+  newCopy(table: FileTable = new FileTable(), options?: ReaderOptions): TestCopy {
+    return new TestCopy(mkdtempSync(join(this.top, "copy-")), this.capture.reader(table, options));
   }
 
   /** After the program's end: the copies, their tables and the folded folder are equal. */

@@ -16,6 +16,8 @@ export interface Database {
   readonly signal: NodeJS.Signals;
   /** Whether its answers wait for all writes. Otherwise they are treated as with `trust_fsync`. */
   readonly isGated?: boolean;
+  /** Set if its writes are not intercepted, so that changed files are read whole. It needs `isGated`. */
+  readonly isUnfiltered?: true;
   /** Throws until the server has recovered. */
   connect(port: number): Promise<Ledger>;
 }
