@@ -1,19 +1,21 @@
-import type {
-  CatalogInstance,
-  InstanceSandbox,
-  InstanceStatus,
-  ServiceStatus,
-} from "../../lib/service/agent_api/mod.ts";
+import type { CatalogInstance, InstanceSandbox, InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import {
   type AgentClient,
   answeringMembers,
   askNodes,
   connectToAgent,
+  keptAtOnce,
   type NodeAnswer,
 } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { compareInstances, NUCLEUS } from "../../lib/host/home/mod.ts";
-import { mergeProcesses, type ServiceProcess, takeSnapshot } from "../../lib/service/inspect/mod.ts";
+import {
+  mergeProcesses,
+  type ServiceProcess,
+  shownNodeStatus,
+  type ShownStatus,
+  takeSnapshot,
+} from "../../lib/service/inspect/mod.ts";
 import { withSandboxes } from "./sandbox_columns.ts";
 
 /** A process and the node that it runs on. */
@@ -29,14 +31,14 @@ export interface ClusterProcesses {
   processes: PlacedProcess[];
   answers: NodeAnswer<unknown>[];
   /** The deployed services of each node, including those without instances. */
-  services: (ServiceStatus & { node: string })[];
+  services: (ShownStatus & { node: string })[];
   /** The names of the failed nodes, whose processes are unknown. */
   failed: string[];
 }
 
 interface NodeProcesses {
   processes: ServiceProcess[];
-  services: ServiceStatus[];
+  services: ShownStatus[];
 }
 
 /**
@@ -51,12 +53,15 @@ export async function clusterProcesses(near?: string, isWide = false): Promise<C
     answeringMembers(members),
     async (remote, { isSelf, id }) => {
       const [{ services }, processes] = await Promise.all([
-        remote.status(),
+        remote.status().then((status) => shownNodeStatus(status, () => keptAtOnce(agent))),
         isSelf
           ? takeSnapshot().then((snapshot) => snapshot.processes)
           : remote.instances().then((all) => remoteProcesses(all, catalog.filter(({ nodeId }) => nodeId === id))),
       ]);
-      return { processes: withSandboxes(processes, isWide ? await sandboxesOn(remote) : undefined), services };
+      return {
+        processes: withSandboxes(processes, isWide ? await sandboxesOn(remote) : undefined),
+        services,
+      };
     },
   );
   const answered = answers.flatMap(({ member, value }) => (value === undefined ? [] : [{ member, ...value }]));

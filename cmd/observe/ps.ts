@@ -1,9 +1,9 @@
-import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import { CellError, didYouMean, endingIn, maskInstanceNumbers, UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   instanceSandboxes,
   type ServiceProcess,
+  type ShownStatus,
   type Snapshot,
   takeSnapshot,
   withMeasuredRates,
@@ -165,7 +165,7 @@ function troubleOf({ service, state, reason }: ServiceProcess): string {
   return `${service} ${state} ${maskInstanceNumbers(reason ?? "")}`;
 }
 
-function idleAdvice(state: ServiceStatus["state"]): string {
+function idleAdvice(state: ShownStatus["state"]): string {
   return state === "idle" ? ", a call starts it" : "";
 }
 

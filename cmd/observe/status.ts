@@ -1,5 +1,5 @@
 import { nameList } from "../../lib/base/mod.ts";
-import type { NodeStatus, PortRoute, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import type { PortRoute } from "../../lib/service/agent_api/mod.ts";
 import {
   type AgentClient,
   askFleet,
@@ -21,6 +21,8 @@ import { stdoutWidth } from "../terminal/tty.ts";
 import { isListed } from "../options/service_name.ts";
 import { askBackup, backupLines } from "./cluster_backup_lines.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";
+import { type ShownNodeStatus, shownNodeStatus, type ShownStatus } from "../../lib/service/inspect/mod.ts";
+import { keptOrWarn } from "../data/kept_or_warn.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left" },
@@ -45,8 +47,8 @@ export function command(): AnyCommand {
       [`cell status --json | jq -r '.services[].name'`, "only the names"],
     ],
     notes: "UP counts the instances that answer, WANTED those that `cell scale` asked for.\n" +
-      "An idle service has no instance now; a call starts one. A release in parentheses\n" +
-      "is being started and becomes active when it has proved healthy.\n" +
+      "A call starts an idle service. One on standby runs on another node, and a waiting\n" +
+      "one on none yet. A release in parentheses has not proved healthy yet.\n" +
       "Exit code 3 when no agent runs. For the instances: `cell ps`.",
   })
     .option("-a, --all", "the cluster's kept services, their species, and its nodes")
@@ -55,7 +57,7 @@ export function command(): AnyCommand {
     .action(async ({ all, on, json }) => {
       await using agent = await connectToAgent({ node: on });
       if (all) return await showFleet(agent, json);
-      const status = ofStage(await agent.status());
+      const status = await shownNodeStatus(ofStage(await agent.status()), () => keptOrWarn(agent));
       const ports = await listedPorts(agent);
       const backup = await askBackup(agent, reportGaps);
       if (json) return await printJson({ ...status, ...ports.length > 0 && { ports }, ...backup && { backup } });
@@ -101,7 +103,11 @@ function ofStage<Status extends { services: { name: string }[] }>(status: Status
 }
 
 /** Formats the output of `cell status`. */
-export function statusLines(status: NodeStatus, width: number | undefined, style: Style): string[] {
+export function statusLines(
+  status: ShownNodeStatus,
+  width: number | undefined,
+  style: Style,
+): string[] {
   const { node, pid, version, uptimeMs, home, services } = status;
   const about = [
     `node ${style.bold(node)}  pid ${pid}  version ${version}  up ${formatDuration(uptimeMs)}  ${home}`,
@@ -115,7 +121,7 @@ export function statusLines(status: NodeStatus, width: number | undefined, style
   return [...about, "", ...titledTable(COLUMNS, rows, style, width), ...(reasons.length === 0 ? [] : ["", ...reasons])];
 }
 
-function row(service: ServiceStatus, style: Style): string[] {
+function row(service: ShownStatus, style: Style): string[] {
   const { name, state, up, replicas, minReplicas, maxReplicas, idleMs, releases } = service;
   const active = releases.filter(({ role }) => role === "active");
   return [

@@ -12,6 +12,8 @@ const COLORS = {
   down: "red",
   "crash-looping": "red",
   failed: "red",
+  waiting: "yellow",
+  standby: "dim",
   idle: "dim",
   stopped: "dim",
   left: "dim",

@@ -45,5 +45,5 @@ async function ask(role: string, timeoutMs: number): Promise<Finding[]> {
   // Skip a user's service that only has the role's name.
   if ((await client.schema()).role !== role) return [];
   const findings = await askRoleFindings((method) => client.call(method, []));
-  return findings.map((finding) => ({ ...finding, service: role }));
+  return findings.map((finding) => ({ ...finding, service: finding.service ?? role }));
 }

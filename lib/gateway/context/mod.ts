@@ -7,3 +7,4 @@ export type { Gateway, GatewayPart, RouteEnv, StartedPart } from "./gateway_cont
 export { type Listener, type ListenerGroup, Listeners, lowPortProblem } from "./listeners.ts";
 export { type RequestCount, RequestCounter } from "./request_counter.ts";
 export { type BusyClient, RequestDrain } from "./request_drain.ts";
+export { FailingSites } from "./failing_sites.ts";

@@ -1,3 +1,5 @@
+import type { FailingSites } from "./failing_sites.ts";
+
 /**
  * The maximum number of services remembered as not running when a request needed them. The names come from error data,
  * so they need a bound.
@@ -18,7 +20,7 @@ export class RequestCounter {
   readonly #missedAtMs = new Map<string, number>();
 
   /** `exists` must also accept a site without instances, so that its failed requests count as its own. */
-  constructor(private readonly exists: (service: string) => boolean) {}
+  constructor(private readonly exists: (service: string) => boolean, readonly failing: FailingSites) {}
 
   get counts(): RequestCount[] {
     return [...this.#counts].flatMap(([service, own]) =>
@@ -31,6 +33,7 @@ export class RequestCounter {
     const service = this.#counts.has(name) || status < 300 || this.exists(name) ? name : "";
     const own = this.#counts.get(service) ?? this.#counts.set(service, new Map()).get(service)!;
     own.set(status, (own.get(status) ?? 0) + 1);
+    if (service !== "") this.failing.onAnswer(service, status);
   }
 
   /** Records that a request failed because `service` does not run. */

@@ -35,7 +35,7 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
     state === "lost" && kept.get(service)?.holders.every((nodeStatus) => nodeStatus.node !== node) === true;
   const perNode = nodes.map((facts) => {
     const rows = instanceRows(facts, catalog).filter(isShown);
-    return { facts, rows, places: placesOf(facts, rows).filter(isShown) };
+    return { facts, rows, places: placesOf(facts, rows, sources.kept).filter(isShown) };
   });
   const rows = byService(perNode.flatMap(({ rows }) => rows).filter((row) => !isReplaced(row)));
   const places = byService(perNode.flatMap(({ places }) => places).filter((place) => !isReplaced(place)));
@@ -50,13 +50,16 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   const lately = byService(placed((facts) => facts.failingWork()));
   const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
 
-  const troubles = [
+  const ofStates = [
     ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places))
       .filter(({ service }) => service === null || maySee(service)),
     ...[...kept.values()].flatMap(keptTroubles),
     ...names.filter((name) => sources.missed.has(name))
       .flatMap((name) => stopTroubles(name, places.get(name) ?? [], kept.get(name))),
     ...names.flatMap((name) => instanceTroubles(name, rows.get(name) ?? [], places.get(name) ?? [], nodes)),
+  ];
+  const troubles = [
+    ...ofStates.filter((trouble) => !isExplained(trouble, ofStates)),
     ...names.flatMap((name) =>
       callTroubles(name, { now: now.get(name) ?? [], lately: lately.get(name) ?? [] }, sources.usualP99Micros(name))
     ),
@@ -80,6 +83,12 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
     services,
     calls: callRows(nodes.flatMap(({ calls }) => calls), allWork, levels, maySee),
   };
+}
+
+/** Whether visitors fail for a cause that another problem of the service names. */
+function isExplained({ code, service }: Trouble, troubles: readonly Trouble[]): boolean {
+  return code === "site-failing" &&
+    troubles.some((other) => other.service === service && other.level === "bad" && other.code !== code);
 }
 
 interface ServiceParts {

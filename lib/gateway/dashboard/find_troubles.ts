@@ -38,6 +38,10 @@ export function nodeTroubles(facts: NodeFacts, places: readonly Place[]): Troubl
   return (report?.findings ?? []).filter((one) => isShown(one) && ruleOf(one).group !== "state").map((finding) => {
     const { service = null, subject, causedBy, text: detail } = finding;
     const place = { service, nodes: [name], instances: [] };
+    // As a state of its service, it shares one notification with the service's other states.
+    if (finding.code === "site-failing") {
+      return { ...kindOf(finding), ...place, headline: "fails its visitors", detail };
+    }
     return { ...kindOf(finding), ...place, headline: "has a problem", detail, isReported: true, subject, causedBy };
   });
 }

@@ -1,5 +1,5 @@
-import type { CatalogInstance } from "../../service/agent_api/mod.ts";
-import { figuresOf } from "../../service/inspect/mod.ts";
+import type { CatalogInstance, KeptService } from "../../service/agent_api/mod.ts";
+import { figuresOf, shownStatus } from "../../service/inspect/mod.ts";
 import type { NodeFacts, NodeReport } from "../poller/mod.ts";
 import type { InstanceRow, PlaceRow } from "./overview_types.ts";
 import type { Level } from "./level.ts";
@@ -10,6 +10,8 @@ const LEVELS: { readonly [state: string]: Level } = {
   draining: "off",
   idle: "off",
   stopped: "off",
+  standby: "off",
+  waiting: "warn",
   degraded: "warn",
   silent: "warn",
   unknown: "warn",
@@ -40,7 +42,7 @@ export function instanceRows(facts: NodeFacts, catalog: readonly CatalogInstance
 }
 
 /** The services of one node: the deployed ones, asleep or not, and the ones of `cell run`. */
-export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[]): Place[] {
+export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[], kept: readonly KeptService[]): Place[] {
   const { member, report } = facts;
   if (member.state === "left") return [];
   const deployed = new Map(report?.services.map((status) => [status.name, status]));
@@ -50,7 +52,8 @@ export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[]): Pla
     const own = running.get(service) ?? [];
     const up = own.filter(({ state }) => state === "up").length;
     const isResting = status?.state === "idle" || status?.state === "stopped";
-    const state = (isResting ? undefined : endStateOf(facts)) ?? status?.state ?? own[0]!.state;
+    const state = (isResting ? undefined : endStateOf(facts)) ?? (status && shownStatus(status, kept).state) ??
+      own[0]!.state;
     const releases = status?.releases.map(({ number }) => number) ??
       [...new Set(own.flatMap((row) => row.release ?? []))];
     const wanted = isResting ? 0 : Math.max(status?.replicas ?? own.length, Math.min(1, own.length));

@@ -7,7 +7,12 @@ import type { Problem } from "./core/mod.ts";
 export const PROBLEMS_MAX = 128;
 const TITLE_LENGTH_MAX = 160;
 const OUTAGES: ReadonlySet<string> = new Set<FindingCode>(["node-failed", "node-silent"]);
-const FAILED_CALLS: ReadonlySet<string> = new Set<FindingCode>(["calls-failing", "some-calls-failing", "calls-failed"]);
+const FAILED_CALLS: ReadonlySet<string> = new Set<FindingCode>([
+  "site-failing",
+  "calls-failing",
+  "some-calls-failing",
+  "calls-failed",
+]);
 /**
  * How soon after a node's outage a problem must begin to count as its effect, if the problem does not name that node.
  */

@@ -8,6 +8,7 @@ import { setOwnService } from "../../service/mod.ts";
 import { AllowedHosts, Gate, LocalServices, ProxyWarning, TokenGrants } from "../access/mod.ts";
 import { ClusterView, UserServices } from "../cluster/mod.ts";
 import {
+  FailingSites,
   type Gateway,
   Listeners,
   RequestCounter,
@@ -114,8 +115,9 @@ export class GatewayRole implements Role {
       services,
       routes: new Hono<RouteEnv>(),
       listeners,
-      requests: new RequestCounter((name) =>
-        services.names.has(name) || (view.feed.state.sites ?? []).some(({ service }) => service === name)
+      requests: new RequestCounter(
+        (name) => services.names.has(name) || (view.feed.state.sites ?? []).some(({ service }) => service === name),
+        new FailingSites(() => view.state.instances),
       ),
       settings,
       stopping,
@@ -137,7 +139,11 @@ export class GatewayRole implements Role {
     listeners.assertAny();
     const own = {
       status: () => statusOf(gateway, proxies),
-      findings: () => [...listeners.findings, ...proxies.findings],
+      findings: async () => [
+        ...listeners.findings,
+        ...proxies.findings,
+        ...await gateway.requests.failing.findings(() => view.agent?.discover()),
+      ],
     };
     return [own, ...this.#started.flatMap(({ methods }) => methods ?? [])];
   }

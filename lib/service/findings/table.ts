@@ -171,18 +171,21 @@ export const FINDING_RULES = {
   "disk-full": {
     group: "node",
     severity: "problem",
+    fails: "cluster",
     meaning: "A disk of the home has no room, so changes fail and log lines are lost.",
     advice: "Enlarge the disk, or delete files outside the home. The home's `data` and `keys` cannot be replaced.",
   },
   "disk-read-only": {
     group: "node",
     severity: "problem",
+    fails: "cluster",
     meaning: "The home's disk is read-only, so nothing can be deployed or started again.",
     advice: "Read `dmesg`. A worn-out card has to be replaced.",
   },
   "disk-hung": {
     group: "node",
     severity: "problem",
+    fails: "cluster",
     isPerNode: true,
     meaning: "The disk of a service's folder did not answer when the agent started, so the node does without it.",
     advice: "Repair the disk or its file server, or unmount it. The node uses the folder again as soon as it answers.",
@@ -209,6 +212,15 @@ export const FINDING_RULES = {
     meaning: "A port of a service has been closed since its last restart or deploy.",
     advice: 'Read `cell logs SERVICE`. If the port was taken, set `swap = "after"` in `cell.toml` and deploy.',
   },
+  "site-failing": {
+    group: "node",
+    severity: "problem",
+    fails: "cluster",
+    meaning:
+      "A gateway has answered most of a service's latest requests with 500, 502, 503 or 504. Up to ten requests of the last minute count, and at least three have failed.",
+    advice:
+      "Read `cell logs SERVICE` and `cell logs gateway`. Restart or deploy the service if it, or one that it calls, was stopped or removed.",
+  },
   "host-taken": {
     group: "node",
     severity: "warning",
@@ -224,6 +236,7 @@ export const FINDING_RULES = {
   "public-port-closed": {
     group: "node",
     severity: "warning",
+    fails: "cluster",
     isPerNode: true,
     meaning: "The gateway cannot open a port of `[cell.ports]`.",
     advice: "Free the port on that node and deploy again, or choose another one.",
@@ -231,6 +244,7 @@ export const FINDING_RULES = {
   "listener-closed": {
     group: "node",
     severity: "warning",
+    fails: "cluster",
     blocksUpgrade: true,
     isPerNode: true,
     meaning: "The gateway cannot open one of its ports, and keeps trying.",
@@ -249,6 +263,7 @@ export const FINDING_RULES = {
   "certificate-missing": {
     group: "node",
     severity: "warning",
+    fails: "cluster",
     blocksUpgrade: true,
     meaning: "A published host has no certificate.",
     advice:
@@ -400,6 +415,7 @@ export const FINDING_RULES = {
   "dead-letters": {
     group: "node",
     severity: "warning",
+    fails: "cluster",
     isPerNode: true,
     meaning: "A handler has given up on events.",
     advice:
@@ -416,24 +432,28 @@ export const FINDING_RULES = {
   "events-unreadable": {
     group: "node",
     severity: "problem",
+    fails: "cluster",
     meaning: "The node cannot read its stored events.",
     advice: "Check the disk, and read `cell logs nucleus`.",
   },
   "schedule-failed": {
     group: "node",
     severity: "warning",
+    fails: "cluster",
     meaning: "The last run of a schedule has failed.",
     advice: "`cell events dead` has the error. Repair it, and run `cell events retry ID`.",
   },
   "schedule-overdue": {
     group: "node",
     severity: "warning",
+    fails: "cluster",
     meaning: "A run of a schedule is over two minutes late.",
     advice: "`cell events` says what it waits for.",
   },
   "schedule-run-lost": {
     group: "node",
     severity: "warning",
+    fails: "cluster",
     meaning: "A node went silent during a run of a schedule.",
     advice: "Bring the node back. If it is gone for good, run `cell members remove NODE`.",
   },
@@ -449,12 +469,14 @@ export const FINDING_RULES = {
   "authority-demoted": {
     group: "network",
     severity: "problem",
+    fails: "cluster",
     meaning: "The other nodes refuse this node, because the authority that admitted it was demoted.",
     advice: "Run `cell leave`, then `cell join` with a new token.",
   },
   "clock-skewed": {
     group: "network",
     severity: "problem",
+    fails: "cluster",
     meaning: "Two nodes ignore each other, because their clocks differ too much.",
     advice: "Compare `date -u` on both, and set the clock that is wrong.",
   },

@@ -25,3 +25,4 @@ export { readProcesses } from "./process_readings.ts";
 export { type Increase, Increases } from "./counter_increase.ts";
 export { figuresOf, RECENT_MS_MAX, RecentActivity, type Work } from "./recent_activity.ts";
 export { type Snapshot, takeSnapshot } from "./process_snapshot.ts";
+export { type ShownNodeStatus, shownNodeStatus, type ShownStatus, shownStatus } from "./shown_status.ts";

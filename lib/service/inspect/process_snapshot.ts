@@ -1,8 +1,9 @@
-import type { InstanceStatus, NodeStatus } from "../agent_api/mod.ts";
-import { connectToAgent } from "../agent_client/mod.ts";
+import type { InstanceStatus } from "../agent_api/mod.ts";
+import { connectToAgent, keptAtOnce } from "../agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { listInstances } from "../discovery/mod.ts";
 import { mergeProcesses, type RecentProcess } from "./service_processes.ts";
+import { type ShownNodeStatus, shownNodeStatus } from "./shown_status.ts";
 
 /** The timeout for the agent. After it the agent is shown as silent, and the processes are still listed. */
 const AGENT_ANSWER_MS_MAX = 2 * SECOND;
@@ -14,7 +15,7 @@ export interface Snapshot {
   /** The agent's error message, if it refused to answer because this process runs in a sandbox. */
   refusal?: string;
   /** The status of the agent and its services; null unless it runs. */
-  node: NodeStatus | null;
+  node: ShownNodeStatus | null;
   /** The processes, sorted by service and number. */
   processes: RecentProcess[];
 }
@@ -39,7 +40,7 @@ async function askAgent(): Promise<AgentAnswer> {
   try {
     await using agent = await connectToAgent({ timeoutMs: AGENT_ANSWER_MS_MAX });
     const [node, statuses] = await Promise.all([agent.status(), agent.instances()]);
-    return { agent: "running", node, statuses };
+    return { agent: "running", node: await shownNodeStatus(node, () => keptAtOnce(agent)), statuses };
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
     if (error.code === "PERMISSION_DENIED") return { ...SILENT, refusal: `${error.code}: ${error.message}` };
