@@ -36,6 +36,12 @@ export function namesInTemplate(template: string): string[] {
   });
 }
 
+/** Returns each LENGTH of a `${NAME:0:LENGTH}` for this name in the templates among `variables`. */
+export function templateSlices(variables: Variables, name: string): number[] {
+  return Object.values(variables).flatMap((value) => [...templateIn(value)?.matchAll(TOKEN) ?? []])
+    .flatMap(([, used, length]) => used === name && length !== undefined ? Number(length) : []);
+}
+
 /** Whether Cell sets or withholds a variable, differently for instances and for tasks. */
 export function isHiddenFromTemplates(name: string): boolean {
   return /^(?:HOST$|PORT$|CELL_)/.test(name);

@@ -1,5 +1,5 @@
-import { CellError } from "../../base/mod.ts";
-import type { Variables } from "../../fleet/artifacts/mod.ts";
+import { CellError, succeeds } from "../../base/mod.ts";
+import { type Variables, WITHHELD_KEY_MARK } from "../../fleet/artifacts/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, SecretMerger } from "../../fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
@@ -32,6 +32,8 @@ import { FailoverWait } from "./orders/failover_wait.ts";
 import { GeneratedSecretsService } from "./secrets/generated_secrets_service.ts";
 import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
 import { provenVariables } from "./proven_release.ts";
+import { hideSecrets } from "../../host/logs/mod.ts";
+import { SECRET_NAMES_VARIABLE } from "../../service/agent_api/mod.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" | "restoreWait" | "restoredDataAt"> {
@@ -227,7 +229,7 @@ export class FleetWiring {
     this.leases.node?.beforeStart(service, release.package);
     this.leases.node?.transfers.beforeStart(service, release.marks.kept?.number);
     const variables = workerVariables(service, release, {
-      open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
+      open: (name, settings) => this.#openSettings(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
       packagesOf: (name) => this.packagesOf(name),
     });
@@ -252,9 +254,24 @@ export class FleetWiring {
 
   /** Starts the fleet. Call it once the cluster has determined whether its network is on. */
   async begin(): Promise<void> {
+    // An adopted worker can put its secrets into the error of an event. Settings that do not open are reported elsewhere.
+    for (const { name, releases } of this.options.local.supervisor.deployed.all()) {
+      for (const { marks: { sealed } } of releases) {
+        if (sealed !== undefined) succeeds(() => this.#openSettings(name, sealed));
+      }
+    }
     const isUnread = this.fleet.releaseArtifacts() === undefined;
     await this.#driver.begin();
     if (isUnread && !this.options.local.isEnding) this.options.local.prune();
+  }
+
+  /** Decrypts a release's variables and secrets. The agent keeps the secrets out of its logs, and tells the worker to. */
+  #openSettings(service: string, settings: string): Variables {
+    const { env, secrets } = this.artifacts.manager.settings.openApart(service, settings);
+    const variables = { ...env, ...secrets };
+    const names = Object.keys(secrets).filter((name) => name !== WITHHELD_KEY_MARK);
+    hideSecrets(variables, names);
+    return { ...variables, ...names.length > 0 && { [SECRET_NAMES_VARIABLE]: names.join(" ") } };
   }
 
   /** Stops the fleet, so that it gives the supervisor no more orders. */

@@ -22,6 +22,7 @@ import {
   INSTALLED_VARIABLE,
   KEPT_RELEASE_VARIABLE,
   PROVEN_VARIABLE,
+  SECRET_NAMES_VARIABLE,
 } from "../../service/agent_api/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
 import { hostPathsOfPackage } from "./host_paths.ts";
@@ -36,6 +37,7 @@ const OF_WORKER: readonly string[] = [
   INSTALLED_VARIABLE,
   KEPT_RELEASE_VARIABLE,
   PROVEN_VARIABLE,
+  SECRET_NAMES_VARIABLE,
   TRACES_VARIABLE,
   TRANSPORT_VARIABLE,
 ];

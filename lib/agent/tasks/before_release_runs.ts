@@ -1,6 +1,6 @@
 import { orElse, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
-import { LogFile } from "../../host/logs/mod.ts";
+import { LogFile, withoutSecrets } from "../../host/logs/mod.ts";
 import { beforeReleaseOf, dataSettings, openingTimeMs, packageManifest, packagePath } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
@@ -139,7 +139,7 @@ async function follow(started: Task, output: { tail: string }): Promise<number> 
     for await (const { kind, bytes } of task.output()) {
       const text = decoders[kind].decode(bytes, { stream: true });
       log.output(kind, text);
-      output.tail = (output.tail + text).slice(-TAIL_LENGTH_MAX);
+      output.tail = withoutSecrets(output.tail + text).slice(-TAIL_LENGTH_MAX);
     }
     return await task.ended;
   } finally {

@@ -25,7 +25,7 @@ export class WorkerChildren {
 
   /**
    * Wraps `Bun.spawn`, which `node:child_process` also calls. Synchronous spawns are left alone, since a full pipe
-   * would block them forever.
+   * would block them forever. They write to the log's `OutputGuard`.
    */
   constructor(private readonly log: LogFile) {
     const target = Bun as unknown as { spawn: (...args: unknown[]) => unknown };

@@ -6,6 +6,7 @@ import {
   FENCE_VARIABLE,
   type Origin,
   originIn,
+  SECRET_NAMES_VARIABLE,
 } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, shortName } from "../../base/mod.ts";
 import {
@@ -17,7 +18,7 @@ import {
   SANDBOX_VARIABLE,
 } from "../../host/home/mod.ts";
 import type { InstalledGate } from "../../data/gate/mod.ts";
-import { LogFile } from "../../host/logs/mod.ts";
+import { hideSecrets, LogFile } from "../../host/logs/mod.ts";
 import {
   assertRunsHere,
   type DataSettings,
@@ -130,7 +131,9 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     });
   };
   const condition = { isHeld, untilAllowed, leaseEnding: lease.signal, onEarlyStart: signals.onEarlyStart };
-  const { service, handlers } = await start(worker, condition, options, children, note, guard.fail).catch(guard.fail);
+  const { service, handlers } = await start(worker, condition, options, log, children, note, guard.fail).catch(
+    guard.fail,
+  );
   guard.onServing();
   signals.onServing(service);
   const heartbeat = new Heartbeat(service, worker, log, handlers);
@@ -156,6 +159,7 @@ async function start(
   worker: WorkerArguments,
   { isHeld, untilAllowed, leaseEnding, onEarlyStart }: StartCondition,
   { sdk, threadPreload, roles, prepare }: WorkerOptions,
+  log: LogFile,
   children: WorkerChildren,
   note: (line: string) => void,
   fail: (error: unknown) => never,
@@ -164,9 +168,11 @@ async function start(
   const opened = await openRelease(service, worker.package);
   const { manifest, schema } = opened;
   children.isWatched = manifest.capsid?.limits.processes === undefined;
+  const role = roleOf(worker.package);
+  await hideOwnSecrets(opened);
+  if (role === undefined) log.guardOutput({ isOneProcess: !children.isWatched });
   if (ownFolder() === undefined) markDescendants(service);
   else markSandboxed(service);
-  const role = roleOf(worker.package);
   if (role !== undefined) {
     setOwnService(service, worker.instance);
     const { runRole } = await import("./run_role.ts");
@@ -248,6 +254,15 @@ async function start(
   const exports = await importFile(entry, { log: note, name: manifest.entry });
   const handlers = handlersOf(manifest.entry, exports, { ...manifest, schema });
   return { service: await serve(schema, handlers, claim, note, serving), handlers };
+}
+
+/** Keeps the values of the release's secrets out of this process's log and messages. */
+async function hideOwnSecrets({ manifest }: Package): Promise<void> {
+  const names = process.env[SECRET_NAMES_VARIABLE]?.split(" ");
+  delete process.env[SECRET_NAMES_VARIABLE];
+  if (names === undefined) return;
+  if (manifest.image === undefined) return hideSecrets(process.env, names);
+  hideSecrets((await import("../../image/container/mod.ts")).takeContainerOrder().env, names);
 }
 
 /** Whether this worker runs a stranger's code. The sandbox enforces that; the worker only adapts to it. */

@@ -4,6 +4,7 @@ import { dialUnix } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import { type Codec, compileCodec, type EventHandler, type ServiceEvents } from "../../schema/mod.ts";
 import { type Delivery, ERROR_LENGTH_MAX, handlerId, type Outcome, plainOutcome, WINDOW } from "../core/mod.ts";
+import { withoutSecrets } from "../../host/logs/mod.ts";
 
 interface Route {
   readonly method: string;
@@ -78,7 +79,7 @@ export class InstanceConnection {
       return { outcome: plainOutcome("done") };
     } catch (thrown) {
       const error = toCellError(thrown);
-      const message = error.message.slice(0, ERROR_LENGTH_MAX).toWellFormed();
+      const message = withoutSecrets(error.message).slice(0, ERROR_LENGTH_MAX).toWellFormed();
       const outcome = { result: resultOf(error, this.isDraining), code: error.code, message };
       const stuckMs = (error.data as { stuckMs?: unknown } | null | undefined)?.stuckMs;
       return error.code === "DEADLINE_EXCEEDED" && typeof stuckMs === "number" ? { outcome, stuckMs } : { outcome };

@@ -4,6 +4,7 @@ import { endLine, linePrefix } from "./log_line.ts";
 import { logPaths } from "./log_paths.ts";
 import { ownedFile } from "../sys/mod.ts";
 import { orElse } from "../../base/mod.ts";
+import { withoutSecrets } from "./hidden_secrets.ts";
 
 const APPEND = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT;
 const LOG_MODE = 0o600;
@@ -14,7 +15,8 @@ const LOG_MODE = 0o600;
  */
 export function appendSystemLine(instance: string, message: string): boolean {
   const prefix = linePrefix(Date.now(), "system");
-  const text = message.split("\n").map((line) => prefix + endLine(truncateLine(line, 0, line.length))).join("");
+  const text = withoutSecrets(message).split("\n").map((line) => prefix + endLine(truncateLine(line, 0, line.length)))
+    .join("");
   return orElse(() => {
     using file = ownedFile(openSync(logPaths(instance).current, APPEND, LOG_MODE));
     const whole = endsMidLine(file.fd) ? `\n${text}` : text;

@@ -1,10 +1,12 @@
 import { closeSync, constants, fstatSync, openSync, renameSync, statSync, truncateSync, writeSync } from "node:fs";
-import { KIB, MIB, tolerating } from "../../base/mod.ts";
+import { KIB, MIB, orElse, tolerating } from "../../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
 import { truncateLine } from "./truncate_line.ts";
 import { endLine, LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertLogName, type LogPaths, logPaths } from "./log_paths.ts";
 import { copyTruncate, LOG_MODE } from "./copy_truncate.ts";
+import { withoutSecrets } from "./hidden_secrets.ts";
+import { OutputGuard } from "./output_guard.ts";
 
 /** The size at which a log is rotated. Together with the old file, a log takes twice this on disk. */
 export const LOG_BYTES_MAX = 4 * MIB;
@@ -34,6 +36,12 @@ export interface LogFileOptions {
   readonly isRelayed?: boolean;
 }
 
+/** The options of `LogFile.guardOutput`. */
+interface GuardOptions {
+  /** Whether the guard may take only one process, because a limit counts them. */
+  readonly isOneProcess: boolean;
+}
+
 /**
  * Writes this process's log synchronously: a message is in the file when the method returns. On a failure such as a
  * full disk, lines are lost, and a note about them precedes the next line that succeeds. Only the constructor throws.
@@ -52,6 +60,9 @@ export class LogFile {
   readonly #isRelayed: boolean;
   /** The descriptor of the open log file; undefined while the file cannot be opened. */
   #fd: number | undefined;
+  /** Set by `guardOutput`. */
+  #guarding: GuardOptions | null = null;
+  #guard: OutputGuard | undefined;
   #inode = 0;
   #size = 0;
   #unchecked = 0;
@@ -70,8 +81,18 @@ export class LogFile {
     this.checkSize();
   }
 
+  /**
+   * Keeps other code from emptying the log through descriptors 1 and 2, and from writing the hidden secrets through
+   * them. Call it after `hideSecrets`. Without a shell, the descriptors stay on the file. See `OutputGuard`.
+   */
+  guardOutput(options: GuardOptions): void {
+    this.#guarding = options;
+    if (this.#fd !== undefined) this.#redirectOutput(this.#fd);
+  }
+
   /** Appends a message of one or more lines, all with the same timestamp. Pass it without a trailing newline. */
   line(stream: WrittenStream, message: string): void {
+    this.#guard?.catchUp();
     this.beforeLine?.();
     this.#writeMessage(stream, message, this.currentRequest?.());
     this.afterLines?.(message);
@@ -82,7 +103,8 @@ export class LogFile {
     this.#writeMessage(stream, message, undefined);
   }
 
-  #writeMessage(stream: WrittenStream, message: string, request: string | undefined): void {
+  #writeMessage(stream: WrittenStream, written: string, request: string | undefined): void {
+    const message = withoutSecrets(written);
     const prefix = linePrefix(Date.now(), stream);
     // The fast path, for one short line. A UTF-16 code unit takes at most three bytes.
     if (message.length * 3 <= LINE_BYTES_MAX && !message.includes("\n")) {
@@ -117,6 +139,7 @@ export class LogFile {
 
   /** Writes the buffered unfinished lines. */
   flush(): void {
+    this.#guard?.catchUp();
     for (const stream of ["stdout", "stderr"] as const) {
       const text = this.#partial[stream];
       this.#partial[stream] = "";
@@ -224,22 +247,26 @@ export class LogFile {
 
   #open(paths: LogPaths): number {
     const fd = openSync(paths.current, APPEND, LOG_MODE);
-    if (this.#takesOutput) redirectOutput(fd);
+    if (this.#takesOutput) this.#redirectOutput(fd);
     const { ino, size } = fstatSync(fd);
     this.#inode = ino;
     this.#size = size;
     return fd;
   }
+
+  /** Redirects stdout and stderr of this process and its future children to an open file, through a guard if wanted. */
+  #redirectOutput(fd: number, guarding: GuardOptions | null = this.#guarding): void {
+    this.#guard?.close();
+    const onKilled = (): void => void (this.#fd === undefined || this.#redirectOutput(this.#fd, null));
+    this.#guard = guarding ? orElse(() => new OutputGuard(fd, guarding.isOneProcess, onKilled), undefined) : undefined;
+    if (this.#guard !== undefined) return;
+    redirect(fd, 1);
+    redirect(fd, 2);
+  }
 }
 
 const NEWLINE = 10;
 const STDOUT = 1;
-
-/** Redirects stdout and stderr of this process and its future children to an open file. */
-function redirectOutput(fd: number): void {
-  redirect(fd, 1);
-  redirect(fd, 2);
-}
 
 /** Renames the current log to the old one. Tolerates that another writer has just done so. */
 function moveAside({ current, old }: LogPaths): void {

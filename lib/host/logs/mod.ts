@@ -14,11 +14,14 @@
  *
  * **The process writes its own log** (docs/internals/decisions/0013). It writes synchronously, so that a crash loses no
  * lines. It uses O_APPEND and one system call per message, so that the lines of two writers never mix. Descriptors 1
- * and 2 point to the same file, to catch output that bypasses this module. The writer also rotates the log, so the size
+ * and 2 lead to the same file, to catch output that bypasses this module; in a service's worker through a pipe, which
+ * no `>/dev/stderr` can empty (`output_guard.ts`). The writer also rotates the log, so the size
  * limit holds without an agent. If the disk fails, lines are lost and the log reports that later; the code that printed
  * them gets no error.
  *
  * **Children** write into pipes, which the process copies into its log line by line (`child_output.ts`).
+ *
+ * **Secrets** are replaced before a line is written (`hidden_secrets.ts`), so no file and no reader has them.
  *
  * **In a sandbox** the worker can access only its two files, so it cannot rename them. It rotates by copying and
  * truncating (`copy_truncate.ts`). The agent does the same for a worker that fails to rotate
@@ -57,3 +60,4 @@ export { ChildOutput } from "./child_output.ts";
 export { parseAccess } from "./access_line.ts";
 export { AccessLogs } from "./access_logs.ts";
 export { findRequestLines } from "./find_request_lines.ts";
+export { hideSecrets, withoutSecrets } from "./hidden_secrets.ts";

@@ -40,10 +40,13 @@ export function withContainerOrder(worker: Omit<Launch, "files">, order: Contain
   return { ...worker, files: [anonymousFile(JSON.stringify({ version: VERSION, ...order }))] };
 }
 
-/** Reads and closes the file of `withContainerOrder`. */
+let taken: ContainerOrder | undefined;
+
+/** Returns the order of `withContainerOrder`. The first call reads and closes its file. */
 export function takeContainerOrder(): ContainerOrder {
+  if (taken !== undefined) return taken;
   const { version, ...order } = JSON.parse(readFileSync(FIRST_FILE, "utf8")) as ContainerOrder & { version: number };
   closeSync(FIRST_FILE);
-  if (version === VERSION) return order;
+  if (version === VERSION) return taken = order;
   throw new CellError("FAILED_PRECONDITION", "starting an image: the agent runs another version of cell. Restart it");
 }

@@ -42,3 +42,6 @@ export const MIGRATION_VARIABLE = "_CELL_MIGRATION";
  * a failover.
  */
 export const PROVEN_VARIABLE = "CELL_PROVEN";
+
+/** The names of the variables that are secrets, with spaces between them. The worker keeps their values out of its log. */
+export const SECRET_NAMES_VARIABLE = "CELL_SECRET_NAMES";

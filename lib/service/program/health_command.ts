@@ -5,6 +5,7 @@ import type { HealthSettings } from "../proxy_protocol/mod.ts";
 import { spawnProblem } from "./child_program.ts";
 import type { HealthCheck } from "./health_checks.ts";
 import { spawnProgram } from "./spawn_program.ts";
+import { withoutSecrets } from "../../host/logs/mod.ts";
 
 /** The pause between the runs while the program starts, and the longest one while its instance is out of the balancing. */
 const PAUSE_MS = { starting: 1 * SECOND, failing: 5 * SECOND };
@@ -68,7 +69,7 @@ export class HealthCommand {
     let output = "";
     const read = Promise.all([child.stdout, child.stderr].map(async (stream) => {
       for await (const bytes of stream as ReadableStream) {
-        output = (output + Buffer.from(bytes)).slice(-OUTPUT_KEPT_MAX);
+        output = withoutSecrets(output + Buffer.from(bytes)).slice(-OUTPUT_KEPT_MAX);
       }
     }));
     const kill = (): void => killWithDescendants(child.pid);

@@ -1,0 +1,52 @@
+import { expect, test } from "bun:test";
+import { readdirSync, readFileSync } from "node:fs";
+import { TestCluster, until } from "../harness/mod.ts";
+
+/** Prints `WORD` in each way that passes the worker's `console` by. */
+const WRITER = `import { execSync } from "node:child_process";
+import { writeFileSync, writeSync } from "node:fs";
+import { method } from "cell";
+const word = process.env.WORD!;
+export async function write(): Promise<string> {
+  console.log("console", word);
+  execSync('echo "sync $WORD" >/dev/stderr; echo "again $WORD$WORD" >/dev/stdout; echo "proc $WORD" >/proc/self/fd/2', { stdio: "inherit" });
+  await Bun.$\`echo shell \${word} >/dev/stderr\`;
+  await Bun.spawn(["sh", "-c", 'echo "async $WORD" >/dev/stderr']).exited;
+  writeFileSync("/dev/stdout", "file " + word + "\\n");
+  writeSync(1, "raw " + word + "\\n");
+  console.log("last");
+  return word;
+}
+export const refuse = method({ on: "asked", retries: 0 }, (_: { id: number }): void => { throw new Error("no " + word); });`;
+const WAYS = ["console", "sync", "again", "proc", "shell", "async", "file", "raw"];
+const SECRET = "s3*c/r[e]t\\x";
+
+test("no writer empties a log, and none gets a secret into it", async () => {
+  await using cluster = await TestCluster.start({ ann: {} });
+  const ann = cluster.node("ann");
+  const linesOf = (service: string): Promise<string[]> =>
+    until(async () => {
+      const lines = (await ann.ok(["logs", service])).stdout.split("\n").map((line) =>
+        line.split(" ").slice(2).join(" ")
+      );
+      return lines.includes("last") && lines.some((line) => line.startsWith("raw")) ? lines : undefined;
+    }, `the lines of ${service}`);
+  const expected = (word: string): string[] => WAYS.map((way) => `${way} ${way === "again" ? word + word : word}`);
+
+  await ann.deploy("plain", WRITER, ["--env", "WORD=word"]);
+  await ann.ok(["secret", "set", "hidden", "WORD", "--new"], { stdin: SECRET });
+  await ann.deploy("hidden", WRITER);
+  await ann.killAgent();
+  expect(await ann.call<string>("plain", "write")).toBe("word");
+  expect(await ann.call<string>("hidden", "write")).toBe(SECRET);
+  expect(await linesOf("plain")).toEqual(expect.arrayContaining(expected("word")));
+  expect(await linesOf("hidden")).toEqual(expect.arrayContaining(expected("***")));
+
+  await ann.up();
+  await ann.ok(["publish", "asked", "id:=1"]);
+  await until(async () => (await ann.ok(["events", "dead"])).stdout.includes("no ***"), "the dead letter");
+  expect((await ann.ok(["exec", "hidden", "--", "printenv", "WORD"])).stdout).toBe(`${SECRET}\n`);
+  for (const name of readdirSync(`${ann.home}/logs`)) {
+    expect(readFileSync(`${ann.home}/logs/${name}`, "utf8")).not.toContain(SECRET);
+  }
+}, 120_000);
