@@ -4,7 +4,7 @@ import { TestCluster, until } from "../harness/mod.ts";
 
 /** Prints `WORD` in each way that passes the worker's `console` by. */
 const WRITER = `import { execSync } from "node:child_process";
-import { writeFileSync, writeSync } from "node:fs";
+import fs, { writeFileSync, writeSync } from "node:fs";
 import { method } from "cell";
 const word = process.env.WORD!;
 export async function write(): Promise<string> {
@@ -13,12 +13,13 @@ export async function write(): Promise<string> {
   await Bun.$\`echo shell \${word} >/dev/stderr\`;
   await Bun.spawn(["sh", "-c", 'echo "async $WORD" >/dev/stderr']).exited;
   writeFileSync("/dev/stdout", "file " + word + "\\n");
-  writeSync(1, "raw " + word + "\\n");
+  fs.writeSync(1, "logger " + word + "\\n");
+  writeSync(1, Buffer.from("raw " + word + "\\n"));
   console.log("last");
   return word;
 }
 export const refuse = method({ on: "asked", retries: 0 }, (_: { id: number }): void => { throw new Error("no " + word); });`;
-const WAYS = ["console", "sync", "again", "proc", "shell", "async", "file", "raw"];
+const WAYS = ["console", "sync", "again", "proc", "shell", "async", "file", "logger", "raw"];
 const SECRET = "s3*c/r[e]t\\x";
 
 test("no writer empties a log, and none gets a secret into it", async () => {
@@ -41,6 +42,7 @@ test("no writer empties a log, and none gets a secret into it", async () => {
   expect(await ann.call<string>("hidden", "write")).toBe(SECRET);
   expect(await linesOf("plain")).toEqual(expect.arrayContaining(expected("word")));
   expect(await linesOf("hidden")).toEqual(expect.arrayContaining(expected("***")));
+  expect((await ann.ok(["logs", "hidden", "--json"])).stdout).toContain('"stream":"stdout","text":"logger ***"');
 
   await ann.up();
   await ann.ok(["publish", "asked", "id:=1"]);

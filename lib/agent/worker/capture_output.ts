@@ -37,6 +37,27 @@ export function captureOutput(log: LogFile): void {
   }
 }
 
+/**
+ * Redirects the strings that `fs.write` and `fs.writeSync` get for descriptors 1 and 2 to the log. Loggers such as pino
+ * write so, and the shell that hides secrets behind those descriptors would hold them to some thousand lines a second.
+ */
+export function captureDescriptorWrites(log: LogFile): void {
+  const fs = process.getBuiltinModule("node:fs");
+  for (const name of ["write", "writeSync"] as const) {
+    const apply = (original: (...values: unknown[]) => unknown, _: unknown, values: unknown[]): unknown => {
+      const [fd, text, ...rest] = values;
+      const isPlain = rest.every((value) => typeof value !== "string" || value === "utf8");
+      if ((fd !== 1 && fd !== 2) || typeof text !== "string" || !isPlain) return original(...values);
+      log.output(fd === 1 ? "stdout" : "stderr", text);
+      const done = rest.at(-1);
+      return typeof done === "function"
+        ? process.nextTick(done, null, Buffer.byteLength(text), text)
+        : Buffer.byteLength(text);
+    };
+    Reflect.set(fs, name, new Proxy(fs[name] as (...values: unknown[]) => unknown, { apply }));
+  }
+}
+
 /** Returns a replacement for `process.stdout` or `process.stderr` that writes to the log. */
 function logStream(log: LogFile, name: "stdout" | "stderr"): Writable {
   const { Writable } = process.getBuiltinModule("node:stream");

@@ -54,7 +54,7 @@ import {
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 import { awaitStartPermission, mayFinish, startLeftMs } from "./agent_link.ts";
 import { WorkerChildren } from "./capture_children.ts";
-import { captureOutput } from "./capture_output.ts";
+import { captureDescriptorWrites, captureOutput } from "./capture_output.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import { sandboxAdviser } from "./sandbox_error_advice.ts";
 import { claimThroughAgent } from "./sandboxed_name_claim.ts";
@@ -169,7 +169,7 @@ async function start(
   const { manifest, schema } = opened;
   children.isWatched = manifest.capsid?.limits.processes === undefined;
   const role = roleOf(worker.package);
-  await hideOwnSecrets(opened);
+  await hideOwnSecrets(opened, log);
   if (role === undefined) log.guardOutput({ isOneProcess: !children.isWatched });
   if (ownFolder() === undefined) markDescendants(service);
   else markSandboxed(service);
@@ -257,10 +257,11 @@ async function start(
 }
 
 /** Keeps the values of the release's secrets out of this process's log and messages. */
-async function hideOwnSecrets({ manifest }: Package): Promise<void> {
+async function hideOwnSecrets({ manifest }: Package, log: LogFile): Promise<void> {
   const names = process.env[SECRET_NAMES_VARIABLE]?.split(" ");
   delete process.env[SECRET_NAMES_VARIABLE];
   if (names === undefined) return;
+  if (!isLent()) captureDescriptorWrites(log);
   if (manifest.image === undefined) return hideSecrets(process.env, names);
   hideSecrets((await import("../../image/container/mod.ts")).takeContainerOrder().env, names);
 }
