@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { CommandMachine, processesOf, until } from "../../test/harness/mod.ts";
+import { CommandMachine, processesOf, shareFolder, until } from "../../test/harness/mod.ts";
 import { PtyCommand } from "../testing/pty_command.ts";
 
 const HELLO = `import { existsSync } from "node:fs";
@@ -19,7 +19,8 @@ let machine: CommandMachine;
 let source: string;
 beforeAll(() => {
   machine = new CommandMachine();
-  source = HELLO.replace("POISON", join(machine.folder, "poison")).replace("HOLD", join(machine.folder, "hold"));
+  const shared = shareFolder(machine);
+  source = HELLO.replace("POISON", join(shared, "poison")).replace("HOLD", join(shared, "hold"));
   machine.write("hello.ts", source);
 });
 afterAll(async () => {
@@ -28,7 +29,7 @@ afterAll(async () => {
 
 /** While this lives, instances do not get ready: what is said meanwhile can be waited for. */
 function hold(): Disposable {
-  const path = machine.write("hold", "");
+  const path = machine.write("shared/hold", "");
   return { [Symbol.dispose]: () => rmSync(path, { force: true }) };
 }
 
@@ -273,7 +274,7 @@ test("scale returns when it is done; none is an answer, and a call starts one", 
 
 test("a crash loop is shown with its reason and the last lines of its log, and restart ends it", async () => {
   await machine.cell(["scale", "hello", "1"]);
-  machine.write("poison", "");
+  machine.write("shared/poison", "");
   await machine.cell(["call", "hello", "leave"]);
   await until(async () => (await json<Listed[]>("ps"))[0]?.state === "crash-looping", "the crash loop");
   const shown = await machine.cell(["ps"]);
@@ -283,7 +284,7 @@ test("a crash loop is shown with its reason and the last lines of its log, and r
   const health = await machine.cell(["health"]);
   expect(health.exit).toBe(1);
   expect(health.stdout).toMatch(/^not healthy\n +.*hello/);
-  await machine.bash("rm poison");
+  await machine.bash("rm shared/poison");
   expect((await machine.cell(["restart", "hello"])).stderr).toMatch(/hello: restarted, 1 instance up\n$/);
   expect((await machine.cell(["health"])).exit).toBe(0);
 });

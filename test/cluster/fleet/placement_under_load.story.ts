@@ -120,7 +120,8 @@ story("a move to a node that does not fit, and a drain without room, are refused
 });
 
 story("the node of 5e40779 is managed by hand as before, and cannot be drained", async () => {
-  await ann.ok(["deploy", ann.write("plain.ts", helloSource("plain")), "--on", "old"]);
+  ann.write("plain/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
+  await ann.ok(["deploy", ann.write("plain/plain.ts", helloSource("plain")), "--on", "old"]);
   await ann.ok(["stop", "plain", "--on", "old"]);
   const released = await ann.cell(["drain", "old"]);
   expect(released).toMatchObject({ exit: 1, stderr: expect.stringContaining("the agent of old is too old") });

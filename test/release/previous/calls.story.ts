@@ -79,9 +79,11 @@ for (const commit of RELEASED_COMMITS) {
       await using cluster = await TestCluster.start({ older: { command: released }, newer: {} });
       const [older, newer] = cluster.nodes as [ClusterNode, ClusterNode];
       // Each builds what the other one is to run.
+      // 5e40779 has no sandbox.
+      newer.write("bare/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
       await Promise.all([
         older.deploy("from-older", ECHO, ["--on", "newer"]),
-        newer.deploy("from-newer", ECHO, ["--on", "older"]),
+        newer.deploy("bare/from-newer", ECHO, ["--on", "older"]),
       ]);
       await callOver(["quic", "tls"], older, "from-older");
       await callOver(["quic", "tls"], newer, "from-newer");

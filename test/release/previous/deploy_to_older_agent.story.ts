@@ -21,6 +21,8 @@ for (const commit of FIRST_RELEASES) {
       exit: 1,
       stderr: expect.stringContaining("too old"),
     });
+    // It has no sandbox, and only a cell.toml can do without one.
+    if (commit === "5e40779") return expect((await node.cell(deploy)).stderr).toContain("too old for [cell.capsid]");
     expect((await node.ok(deploy)).stderr).toContain("keeps [cell.access]");
     expect((await node.cell(["call", "bank", "balance"])).stderr).toContain("PERMISSION_DENIED");
 

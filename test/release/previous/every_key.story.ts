@@ -17,7 +17,8 @@ const COMMAND_KEYS = /^cell\.(?:source|exclude|build|secrets|aliases|networks|de
 
 /** Each release, with its version, and the keys that it ignores. Later releases let it, so scripts may rely on that. */
 const RELEASES = [
-  ["5e40779", undefined, /^cell\.(?:start_timeout|drain_timeout|swap|public|routing\..*)$/],
+  // It has no sandbox, so it gets no service at all.
+  ["5e40779", undefined, undefined],
   ["fdf4ef19", "0.1.0", /^cell\.(?:start_timeout|drain_timeout)$/],
   ["cfcee229", "0.2.0", undefined],
   ["86dc0e4e", "0.3.0", undefined],

@@ -20,7 +20,8 @@ export async function wait(file: string): Promise<void> {
 }`;
 
 function deployWaiter(node: ClusterNode, name: string, drain: string, ...options: string[]): Promise<Finished> {
-  node.write(`${name}/cell.toml`, `[cell]\ndrain_timeout = "${drain}"\n`);
+  // 5e40779 has no sandbox.
+  node.write(`${name}/cell.toml`, `[cell]\ndrain_timeout = "${drain}"\n[cell.capsid]\nsandbox = "off"\n`);
   return node.ok(["deploy", node.write(`${name}/${name}.ts`, WAITER), ...options]);
 }
 
