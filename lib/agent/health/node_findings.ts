@@ -12,7 +12,8 @@ import { GATEWAY, GatewayFindings, storeFindings } from "./role_findings.ts";
 import { secretFindings } from "./secret_findings.ts";
 import { deployedGateways, settingFindings } from "./setting_findings.ts";
 import { stateFindings } from "./state_findings.ts";
-import { unsandboxedInstalls } from "./unsandboxed_installs.ts";
+import { runsBare, unsandboxedInstalls } from "./unsandboxed_installs.ts";
+import { wideSandboxes } from "./wide_sandboxes.ts";
 import { isLent } from "../state/mod.ts";
 import { hostPathFindings } from "./host_path_findings.ts";
 import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
@@ -66,6 +67,7 @@ export class NodeFindings {
     return [
       ...ofStates,
       ...unsandboxedInstalls(supervisor),
+      ...wideSandboxes(supervisor.deployed.all(), (service) => runsBare(supervisor, service)),
       ...ofPrograms.failing,
       ...crashFindings(supervisor, ofPrograms.programs),
       ...unsaved,

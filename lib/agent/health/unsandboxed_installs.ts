@@ -3,7 +3,8 @@ import type { Supervisor } from "../supervisor/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** A finding for each installed service that runs without a sandbox, or would at its next start. */
-export function unsandboxedInstalls({ deployed, sandboxes, core, processes }: Supervisor): KnownFinding[] {
+export function unsandboxedInstalls(supervisor: Supervisor): KnownFinding[] {
+  const { deployed, sandboxes } = supervisor;
   return deployed.all().flatMap(({ name, releases }) => {
     const installed = releases.filter(({ marks }) => marks.origin !== undefined);
     if (installed.length === 0) return [];
@@ -17,7 +18,11 @@ export function unsandboxedInstalls({ deployed, sandboxes, core, processes }: Su
     if (installed.some((release) => orElse(() => sandboxes?.choose(release)?.level === "none", false))) {
       return found("cell doctor says what adds one");
     }
-    const isBare = core.instances().some(({ id }) => id.service === name && processes.planOf(id)?.level === "none");
-    return isBare ? found(`This machine has one now: cell restart ${name}`) : [];
+    return runsBare(supervisor, name) ? found(`This machine has one now: cell restart ${name}`) : [];
   });
+}
+
+/** Whether an instance of a service was started without a sandbox. */
+export function runsBare({ core, processes }: Supervisor, service: string): boolean {
+  return core.instances().some(({ id }) => id.service === service && processes.planOf(id)?.level === "none");
 }
