@@ -320,7 +320,8 @@ function programsOf(
   const manifest = packageManifest(code.package);
   const { command = [], health } = programSettings(manifest);
   const { folder } = serviceFiles({ path: packagePath(code.package), manifest });
-  return installedPrograms({ commands: [command, health?.command ?? [], task], variables: code.env, folder });
+  const commands = [command, health?.command ?? [], task];
+  return installedPrograms({ commands, variables: code.env, folder, writable: chosen.settings.write });
 }
 
 function assertNotLent({ instance, lent }: SandboxPlan): void {

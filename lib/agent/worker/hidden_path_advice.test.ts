@@ -18,7 +18,8 @@ test.each([
 test("a refused write names only the folder", () => {
   const advise = (text: string): string => openingAdvice(refusedPathIn(text)!, "[cell.capsid]");
   expect(advise("EROFS: read-only file system, open '/srv/up/a.jpg'")).toContain('put write = ["/srv/up"] below');
-  expect(advise("EROFS: read-only file system, mkdir '/srv/up'")).toContain('put write = ["/srv/up"] below');
+  expect(advise("EROFS: read-only file system, mkdir '/srv/up/a'")).toContain('put write = ["/srv/up/a"] below');
+  expect(advise("EROFS: read-only file system, open '/etc/hosts'")).toContain('put write = ["/etc/hosts"] below');
 });
 
 test("the service's own files, the system's and URLs are no hidden paths", () => {

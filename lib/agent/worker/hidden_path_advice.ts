@@ -29,9 +29,10 @@ export function refusedPathIn(text: string): RefusedPath | undefined {
     const isWrite = READ_ONLY.test(line);
     const path = isWrite || UNSEEN.test(line) ? line.match(PATH)?.find(mayBeHidden) : undefined;
     if (path === undefined) continue;
-    // `write` refuses a folder that holds the cell home, such as the user's own.
-    const isFolderRefused = home().startsWith(dirname(path).replace(/\/?$/, "/"));
-    return { path, isWrite, writable: isFolderRefused || /\bmkdir\b/.test(line) ? path : dirname(path) };
+    // `write` refuses a folder that holds the cell home, such as the user's own. All of /etc would be bad advice.
+    const folder = dirname(path);
+    const isTooWide = dirname(folder) === "/" || home().startsWith(`${folder}/`);
+    return { path, isWrite, writable: isTooWide || /\bmkdir\b/.test(line) ? path : folder };
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { installedPrograms } from "./installed_programs.ts";
@@ -17,11 +17,12 @@ function lay(files: Record<string, string>): void {
   }
 }
 
-function shown(onPath: string, command: string[] = []) {
+function shown(onPath: string, command: string[] = [], writable: string[] = []) {
   const found = installedPrograms({
     commands: [command],
     variables: { PATH: at(onPath), PYTHONUSERBASE: "" },
     folder: root,
+    writable,
   });
   return { ...found, read: found.read.map((path) => relative(root, path)).sort() };
 }
@@ -77,4 +78,12 @@ test.each([
 test("a part that links out of its installation stays hidden", () => {
   lay({ "open/bin/ruby": "", "open/lib/a.rb": "", "keys/id": "", "open/share": "-> keys" });
   expect(shown("open/bin").read).toEqual(["open/bin", "open/lib"]);
+});
+
+test("a manager that the service could have written is not run", () => {
+  lay({ "up/bin/asdf": `#!/bin/sh\n: >${at("ran")}\n`, "up/shims/node": '#!/bin/sh\nexec asdf exec "node"\n' });
+  shown("up/shims", [], [at("up")]);
+  expect(existsSync(at("ran"))).toBe(false);
+  shown("up/shims");
+  expect(existsSync(at("ran"))).toBe(true);
 });

@@ -44,16 +44,22 @@ export interface ProgramSearch {
   readonly variables: { readonly [name: string]: string };
   /** The read-only folder with its files, in which a file such as `.tool-versions` may choose a version. */
   readonly folder: string;
+  /** The paths of the machine that it can change. */
+  readonly writable: readonly string[];
 }
 
 /** The answers of version managers, by the service's folder and the shim. Asking blocks the agent for a moment. */
 const answers = new Map<string, string | undefined>();
 
 /** Returns the installations of the usual interpreters, and of the programs that the commands name. */
-export function installedPrograms({ commands, variables, folder }: ProgramSearch): InstalledPrograms {
+export function installedPrograms({ commands, variables, folder, writable }: ProgramSearch): InstalledPrograms {
   const searchPath = variables["PATH"] ?? process.env["PATH"] ?? "";
   const closed = homePlaces();
   const isClosed = (path: string): boolean => closed.some((place) => isWithin(resolvedPath(path), place));
+  // A manager runs outside the sandbox, so it must be no file that the service could have written.
+  const mayRun = (path: string): boolean =>
+    !isClosed(path) &&
+    !writable.some((own) => [path, resolvedPath(path)].some((one) => isWithin(one, resolvedPath(own))));
   const PATH = searchPath.split(":").filter((entry) => isAbsolute(entry)).join(":");
   const read = new Set("PYTHONUSERBASE" in variables ? [] : userSitePackages());
   const env: Record<string, string> = read.size > 0 ? { PYTHONUSERBASE: join(homedir(), ".local") } : {};
@@ -69,7 +75,7 @@ export function installedPrograms({ commands, variables, folder }: ProgramSearch
     if (seen.has(path)) return;
     seen.add(path);
     const manager = managerOf(path, PATH);
-    const chosen = manager && askManager(manager, path, folder);
+    const chosen = manager !== undefined && mayRun(manager) ? askManager(manager, path, folder) : undefined;
     if (chosen !== undefined) {
       chosenFolders.add(dirname(chosen));
       return addProgram(chosen);
@@ -89,7 +95,10 @@ export function installedPrograms({ commands, variables, folder }: ProgramSearch
   };
 
   for (const word of new Set([...INTERPRETERS, ...commands.flatMap(programsOf)])) addWord(word);
-  if (chosenFolders.size > 0) env["PATH"] = [...chosenFolders, searchPath].join(":");
+  // `uv run` looks for its Pythons in `HOME`, and then on the PATH.
+  const ofUv = Bun.which("uv", { PATH }) === null ? [] : uvPythonFolders();
+  for (const bin of ofUv) addWord(join(bin, "python3"));
+  if (chosenFolders.size + ofUv.length > 0) env["PATH"] = [...chosenFolders, searchPath, ...ofUv].join(":");
   return { read: [...read].filter((path) => !isClosed(path)), links, env };
 }
 
@@ -107,6 +116,11 @@ function isSystem(path: string): boolean {
 function userSitePackages(): string[] {
   const lib = join(homedir(), ".local/lib");
   return namesIn(lib).filter((name) => name.startsWith("python3")).map((name) => join(lib, name));
+}
+
+function uvPythonFolders(): string[] {
+  const root = join(homedir(), ".local/share/uv/python");
+  return namesIn(root).map((name) => join(root, name, "bin")).filter(existsSync);
 }
 
 /** The folders with the code of the installation that has `program`. Empty for a program that stands alone. */
@@ -144,7 +158,7 @@ function managerOf(shim: string, PATH: string): string | undefined {
   if (basename(dirname(shim)) !== "shims") return undefined;
   if (basename(real) === "mise") return real;
   const asdf = /^exec "?(\S*asdf)"? exec /m.exec(headOf(shim))?.[1];
-  return asdf && (Bun.which(asdf, { PATH }) ?? join(dirname(shim), "../bin/asdf"));
+  return asdf && (Bun.which(asdf, { PATH }) ?? join(realpathSync(dirname(shim)), "../bin/asdf"));
 }
 
 /** The program that a shim would start in `folder`; undefined if its manager names none. */
