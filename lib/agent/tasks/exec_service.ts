@@ -11,9 +11,6 @@ import type { StartedTask, Tasks } from "./task_table.ts";
 const COMMAND_BYTES_MAX = 100 * KIB;
 /** A command may die a moment before its instance or its lease is seen to have ended. */
 const CAUSE_MS_MAX = 1 * SECOND;
-const ISOLATED_WARNING =
-  "cell: this node lacks nsenter of util-linux, so the command cannot see the running instance. " +
-  "A second database server that it starts would destroy the data\n";
 
 type PlacedRequest = ExecRequest & { readonly isInside: boolean };
 
@@ -74,7 +71,6 @@ export class ExecService implements ExecApi {
     // If the input stream fails, the command gets SIGHUP. Closing its stdin would make the partial input look complete.
     feed(task, stdin).catch(hangUp);
     yield { kind: "started", id, hasTerminal: task.hasTerminal };
-    if (task.isIsolated) yield { kind: "stderr", bytes: Buffer.from(ISOLATED_WARNING) };
     yield* task.output();
     // This is no error of the call, so that the exit code stays the command's.
     if (await task.ended === KILLED) {

@@ -65,8 +65,6 @@ export class Task implements AsyncDisposable {
   readonly instance: RunningInstance | undefined;
   /** The instance or service that no failed check restarts meanwhile. */
   readonly spares: string | undefined;
-  /** Whether the task has processes and IPC of its own beside a running instance, so that its lock files look stale. */
-  readonly isIsolated: boolean;
   /** Resolves to the exit code, when the sandbox is gone. */
   readonly ended: Promise<number>;
   /** Why the agent has stopped the task, as a phrase that follows "the command". */
@@ -93,8 +91,7 @@ export class Task implements AsyncDisposable {
     const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
     this.instance = instanceToEnter(id.service, plan, code, asked);
     this.spares = asked.isBeforeRelease ? undefined : this.instance?.name ?? service;
-    this.isIsolated = plan?.level === "bubblewrap" && plan.view === "own" && !canEnterSandboxes() &&
-      findInstance(plan, code.package) !== undefined;
+    if (plan !== undefined) assertSeesInstance(service, plan, code);
     this.#filters = {
       isSandboxed: plan !== undefined && plan.level !== "none",
       hasOpenFiles: dataSettings(packageManifest(code.package))?.openFiles === true,
@@ -214,5 +211,16 @@ function instanceToEnter(
   throw new CellError(
     "FAILED_PRECONDITION",
     `no instance of ${service} runs on this node. Start it with cell restart ${service}, or leave out --inside`,
+  );
+}
+
+/** A database server that cannot see the running one takes its lock file for stale, and destroys the data. */
+function assertSeesInstance(service: string, plan: SandboxPlan, code: ReleaseCode): void {
+  if (plan.level !== "bubblewrap" || plan.view !== "own" || canEnterSandboxes()) return;
+  if (findInstance(plan, code.package) === undefined) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `this node lacks nsenter, so a command cannot run safely beside the instance of ${service}. ` +
+      `Install util-linux, or run cell stop ${service} first`,
   );
 }

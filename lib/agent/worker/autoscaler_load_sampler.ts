@@ -3,6 +3,7 @@ import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
 import { ownUsage } from "../../host/sys/mod.ts";
+import { withoutSecrets } from "../../host/logs/mod.ts";
 
 /** The interval at which a busy instance reports its load to the autoscaler. */
 const REPORT_MS = 1 * SECOND;
@@ -146,7 +147,10 @@ async function resultOf({ fn, self }: Pick<Handler, "fn" | "self">): Promise<num
     if (typeof result === "number" && result >= 0 && result < Infinity) return result;
     return `it returned ${typeof result === "number" ? result : "no number"}`;
   } catch (error) {
-    return `it threw ${error instanceof Error ? error.message : "something"}`.slice(0, FAILURE_LENGTH_MAX);
+    return `it threw ${error instanceof Error ? withoutSecrets(error.message) : "something"}`.slice(
+      0,
+      FAILURE_LENGTH_MAX,
+    );
   }
 }
 
