@@ -14,7 +14,6 @@ import {
   droppedHostPaths,
   droppedWritablePaths,
   fullAccessList,
-  hasBuildListOrSource,
   hasFixedPort,
   needsProgramFormat,
   ownsDataFolder,
@@ -290,12 +289,9 @@ async function store(
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };
   const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;
-  const found = deployedPackageOf && code.tree
+  const nativeCode = deployedPackageOf && code.tree
     ? (await import("./native_code.ts")).nativeCodeOf(code, programSettings(config).http?.static)
     : [];
-  // Cell 0.2.0 ran a program with a foreign module that it never loads, so its settings lead only to warnings.
-  const isStrict = hasBuildListOrSource(config) || ofEntry.image !== undefined;
-  const nativeCode = isStrict ? found : found.map((one) => ({ ...one, isRequired: false }));
   const tree = ofEntry.image === undefined ? withNativeModules(code.tree, nativeCode) : undefined;
   // Cell 0.2.0 recorded none of these three. Adding only them would restart an unchanged service.
   const deployed = (secrets ?? app ?? tree) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;

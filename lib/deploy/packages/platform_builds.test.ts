@@ -9,7 +9,6 @@ import {
   conditionsOfPackage,
   openPackage,
   ownPlatform,
-  packageManifest,
   readArchive,
   serviceFiles,
   storeArchive,
@@ -29,7 +28,7 @@ function boardCluster(): FakeCluster {
   return cluster;
 }
 
-test.each(['build = [["true"]]', 'build = [["true", "{arch}"]]'])(
+test.each(["", 'build = ["true"]', 'build = [["true"]]', 'build = [["true", "{arch}"]]'])(
   "an addon of another processor is refused: %s",
   async (settings) => {
     await using cluster = boardCluster();
@@ -52,15 +51,6 @@ test.each([
 ])("the failed build %s names the next step", async (words, advice) => {
   await using cluster = boardCluster();
   await expect(cluster.deploy(cluster.service("web", `build = [${words}]`, { kind: "node" }))).rejects.toThrow(advice);
-});
-
-test("with the settings of Cell 0.2.0, a foreign addon gets a warning, and restricts no node", async () => {
-  await using cluster = boardCluster();
-  const subject = cluster.service("web", 'build = ["true"]', { kind: "node" });
-  writeFileSync(join(cluster.appFolder, "web/thumbs.node"), X64_ADDON);
-  await cluster.deploy(subject);
-  expect(JSON.stringify(cluster.events)).toContain("thumbs.node has native files for linux-x64");
-  expect(packageManifest(cluster.running.get("web")!).tree?.native).toEqual({});
 });
 
 test("a package with two parts sends equal files once, opens as this machine's, and avoids other nodes", async () => {
