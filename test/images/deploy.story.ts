@@ -100,11 +100,12 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox") |
       expect(registry.requests).toHaveLength(requests);
     });
 
-    test("--pull follows the tag, also if only another node can read the login, and names a dropped volume", async () => {
+    test("--pull follows the tag, also if only another node can read the login, and asks before it drops a volume", async () => {
       await vps.ok(["secret", "rm", "web", "CELL_REGISTRY_LOGIN"]);
       await setLogin(LOGIN);
       writeImage(published, "two");
-      const said = await fromLaptop("deploy web --pull --observe 0s");
+      expect(await fromLaptop("deploy web --pull", 2)).toContain("add --yes");
+      const said = await fromLaptop("deploy web --pull --yes --observe 0s");
       expect(said).toMatch(/image: .* \(sha256:\w+\) -> /);
       expect(said).toContain("web drops the volume /data");
       expect(await inside("web", "cat /version")).toBe("two");

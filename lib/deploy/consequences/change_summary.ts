@@ -77,6 +77,7 @@ function reportChangesOf(
   );
   report(context, "protection-lost", service, new Set(ofRunning));
   if (hasUnknown(named)) report(context, "guards-unknown", service, unknownGuardsWarning(service));
+  else report(context, "volume-dropped", service, droppedVolumeWarnings(service, named));
   report(context, "settings-lost", service, warningsOf(service, named, why));
   report(context, "preview-warning", service, new Set(ofAgents));
   if (isDryRun) report(context, "sandbox-weak", service, ofSandboxes);
@@ -130,6 +131,7 @@ export function lossWarnings(
   const lost = role?.options?.filter(({ variable, loss }) => loss && turnsOff.includes(variable)) ?? [];
   return [
     ...warningsOf(service, withOptionNames(changes, role, turnsOff), why),
+    ...hasUnknown(changes) ? [] : droppedVolumeWarnings(service, changes),
     ...closed.length === 0 || hasUnknown(changes)
       ? []
       : [`${service} loses these public TCP ports, because the earlier release lacks them: ${closed.join(", ")}`],
@@ -167,7 +169,6 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
   return [
     ...new Set(changes.flatMap(({ key, opens }) => opens ? [`${service} loses ${key}, and may then ${opens}`] : [])),
     ...losses,
-    ...hasUnknown(changes) ? [] : droppedVolumeWarnings(service, changes),
   ];
 }
 

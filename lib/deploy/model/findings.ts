@@ -76,6 +76,7 @@ export const FINDING_LEVELS = {
   "starts-stopped": "warning",
   "starts-without-variables": "warning",
   "trial-unvisited": "note",
+  "volume-dropped": "question",
 
   // The target
   "backup-key-missing": "warning",
