@@ -34,4 +34,5 @@ export { gitignoreFilter } from "./folder_files.ts";
 export { databasesNamedIn, isDatabase } from "./database_files.ts";
 export { hasLinkOnTheWay } from "./data_paths.ts";
 export type { CodeRequest, PackedCode } from "./packed_code.ts";
+export { ignoredInMount } from "./left_out_files.ts";
 export { leftOutOutputWarnings } from "./left_out_outputs.ts";

@@ -18,7 +18,8 @@ const pinned = { digest: `sha256:${"a".repeat(64)}`, platforms: ["linux-arm64"] 
 async function pack(place: TestHome, source: string): Promise<Package> {
   for (const name of FILES) place.write(`web/${name}`, name);
   place.write("web/.gitignore", "secret.txt\n.gitignore\nout");
-  const folder = dirname(place.write("web/cell.toml", `[cell]\nimage = "oci:image"\nmounts = { "/x" = "${source}" }`));
+  const settings = `mounts = { "/x" = "${source}" }\n${source === "." ? 'exclude = ["secret.txt", "out"]' : ""}`;
+  const folder = dirname(place.write("web/cell.toml", `[cell]\nimage = "oci:image"\n${settings}`));
   symlinkSync(place.write("other.txt", ""), join(folder, "out"));
   const found = { pinned, defaults: { volumes: ["/data"], ports: [] }, path: join(folder, "image") };
   return await openPackage((await buildPackage(folder, { findImage: () => Promise.resolve(found) })).sha256);
@@ -70,18 +71,17 @@ function build(place: TestHome, settings = ""): Promise<BuiltPackage> {
   return buildPackage(dirname(file), { findImage: () => Promise.resolve(found) });
 }
 
-test("ignored files of a mount are named until they are packed or excluded", async () => {
+test("ignored files of a mount stop the build until they are packed or excluded", async () => {
   await using place = new TestHome();
   for (const name of [".git/HEAD", "other.ini", "conf/main", "conf/users.ini", "conf/.env", "conf/keys/a"]) {
     place.write(`site/${name}`, "");
   }
   place.write("site/conf/keys/.b", "");
   place.write("site/.gitignore", "*.ini\nkeys/");
-  const warnings = async (settings: string) => (await build(place, settings)).warnings;
-  expect(await warnings("")).toEqual([expect.stringContaining('files = ["conf/.env", "conf/keys", "conf/users.ini"]')]);
-  expect(await warnings('files = ["conf/.env", "conf/keys", "conf/users.ini"]'))
-    .toEqual([expect.stringContaining('files = ["conf/keys/.b"]')]);
-  expect(await warnings('files = ["conf/.env"]\nexclude = ["conf/keys", "conf/*.ini"]')).toEqual([]);
+  await expect(build(place, "")).rejects.toThrow('files = ["conf/.env", "conf/keys", "conf/users.ini"]');
+  await expect(build(place, 'files = ["conf/.env", "conf/keys", "conf/users.ini"]'))
+    .rejects.toThrow('files = ["conf/keys/.b"]');
+  await build(place, 'files = ["conf/.env"]\nexclude = ["conf/keys", "conf/*.ini"]');
   await expect(build(place, 'exclude = ["conf/main"]')).rejects.toThrow(/has no files.*conf\/users.ini/);
 });
 

@@ -3,7 +3,7 @@ import { join, relative } from "node:path";
 import { CellError, counted, formatSize, hostMountOf, isSecretPlaceholder, MIB, orElse } from "../../base/mod.ts";
 import { CONFIG_FILE, missingPasswordAdvice, programSettings, type ServiceConfig } from "../config/mod.ts";
 import { foldersOf, usualMode } from "../format/mod.ts";
-import { leftOutWarnings } from "./left_out_files.ts";
+import { leftOutProblem } from "./left_out_files.ts";
 import type { PackedCode } from "./packed_code.ts";
 import { readOnlyContent } from "./database_files.ts";
 import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
@@ -43,11 +43,14 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
     ...folders.flatMap((path) => addNpmPackages(content, path, matcherOf(folder, exclude))),
     ...addLinks(content, folder, listings.flatMap(({ links }) => links).filter((link) => !isExcluded(link))),
   ];
-  const leftOut = leftOutWarnings(content, folder, { mounted: folders, ignored, isExcluded });
+  const leftOut = leftOutProblem(content, folder, { mounted: folders, ignored, isExcluded });
   const empty = sources.find((path) => !content.holds(path));
   if (empty !== undefined) {
-    throw refused([`${empty} has no files to pack. A folder for data belongs in volumes`, ...leftOut].join(". "));
+    throw refused(
+      [`${empty} has no files to pack. A folder for data belongs in volumes`, leftOut ?? []].flat().join("; "),
+    );
   }
+  if (leftOut !== undefined) throw refused(leftOut);
   assertSize(content, folder);
   // An imported Dockerfile is not packed, but the build has put its text into the image.
   const ofBuild = [config.build ?? []].flat(2).map((word) => join(folder, word));
@@ -61,7 +64,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
   return {
     files: packed,
     services: [],
-    warnings: [...warnings, ...leftOut],
+    warnings,
     notes: packed.size === 0 ? [] : [`packed ${counted(packed.size, "file")} beside the image, ${formatSize(bytes)}`],
     tree: {
       folder: nameOf(folder),
