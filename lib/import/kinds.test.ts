@@ -132,7 +132,9 @@ test.each<[string, Files, string[]]>([
     "-t public",
     'writable = ["app.db"]',
   ]],
-  ["PHP that would serve its database", { "index.php": '__DIR__ . "/app.db"' }, ["must  Visitors can download app.db"]],
+  ["PHP that would serve its database", { "index.php": '__DIR__ . "/app.db"' }, [
+    "['/', 'rest', '^app\\\\.db(?:-\\\\w+)?$', false]",
+  ]],
   ["PHP that would serve the dot files of its project", { "index.php": "" }, ["-t . cell-router.php"]],
   ["PHP that closes folders with .htaccess", {
     "index.php": "$lang['btn_upload'] = 'Upload';",
@@ -145,10 +147,12 @@ test.each<[string, Files, string[]]>([
   }, [
     "display_errors=0",
     "-t . cell-router.php",
-    "preg_match('~/[.](?!well-known/)~'",
-    "foreach (['/data/', '/vendor/ann\\'s/'] as",
+    "['/vendor/ann\\'s/', 'name', '', false]",
     'writable = ["data/"]',
-    "must  PHP's own server ignores the rules that deny access in admin/.htaccess, images/.htaccess, lib/.htaccess.",
+    "must  cell-router.php closes the folders of admin/.htaccess to all visitors",
+  ]],
+  ["PHP whose whole site has a login", { "index.php": "", ".htaccess": "AuthType Basic\nRequire valid-user" }, [
+    'password = "SITE_PASSWORD"',
   ]],
   ["a prebuilt program whose command names its data", {
     "Procfile": "web: serve site.fossil --data-dir=./mail/ --db-password-file pw --state ../other --store . a.ini",
@@ -269,7 +273,9 @@ test.each(["wiki/", ""])("TiddlyWiki can change the tiddlers that are shipped in
 test("the router of PHP closes the folders of a site that is a link", () => {
   mkdirSync(project.path, { recursive: true });
   symlinkSync("site", join(project.path, "public"));
-  expect(imported({ "site/index.php": "", "site/conf/.htaccess": "Deny from all" })).toContain("['/conf/']");
+  expect(imported({ "site/index.php": "", "site/conf/.htaccess": "Deny from all" })).toContain(
+    "['/conf/', 'name', '', false]",
+  );
 });
 
 test("a closed data folder of PHP is not writable if it has code or belongs to a library", () => {

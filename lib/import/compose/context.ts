@@ -22,6 +22,8 @@ export interface Context {
   readonly passwords: Passwords;
   /** The files whose text stands in the Compose file. */
   readonly otherFiles: OtherFile[];
+  /** The places at which a proxy that is left out may have guarded all sites. */
+  readonly proxyGuards: string[];
   /** Set if only the services `keys` are imported, for programs of the project whose names are `taken`. */
   readonly beside?: { readonly keys: readonly string[]; readonly taken: readonly string[] };
 }
@@ -66,7 +68,7 @@ export function openContext(project: ProjectFolder, marker: string): Context {
       `${other} is not read. To merge it, import with COMPOSE_FILE=${marker}:${Bun.$.escape(other)}`,
     );
   }
-  return { project, name, root, sitePort: templatePort(text), notes, passwords, otherFiles: [] };
+  return { project, name, root, sitePort: templatePort(text), notes, passwords, otherFiles: [], proxyGuards: [] };
 }
 
 /** Whether one service is imported for the project's own program, which reaches it without a shared network. */

@@ -14,6 +14,7 @@ const OTHER_ROUTES = /providers[._]file|^--file\b|^\s*file:|^\s*\[file\]|caddyfi
 const ENTRY_GUARD = /^[^#\n]*(?:middlewares|whitelist|\bauth\b|clientca)/im;
 /** Matches the paths of Traefik's own settings, and of their folder. */
 const SETTINGS_PATH = /\/traefik\.(?:ya?ml|toml)$|^\/etc\/traefik$/;
+const CLOSED = "Each site is closed until you set its secret SITE_PASSWORD, or remove password from its cell.toml";
 
 /** Returns the services without such proxies, and notes the guards in a proxy's own settings. */
 export function withoutLabelProxies(context: Context, services: readonly Service[]): Service[] {
@@ -24,20 +25,16 @@ export function withoutLabelProxies(context: Context, services: readonly Service
     context.notes.mention(entry.at, `${key} is left out, because Cell's gateway serves the sites of its labels`);
     for (const { text, at } of settingsOf(context, proxy)) {
       if (text !== undefined && !ENTRY_GUARD.test(text)) continue;
-      context.notes.demand(
-        at,
-        `these settings of ${key} may guard all sites, and do not apply in Cell. Check them before you add hosts`,
-      );
+      context.proxyGuards.push(at ?? entry.at);
+      context.notes.demand(at, `these settings of ${key} may guard all sites, and do not apply in Cell. ${CLOSED}`);
     }
     const closed = entry.get("ports").items().filter((port) =>
       /^(?!0\.0\.0\.0)\d+\.\d+\./.test(port.shortOr("host_ip").text() ?? "")
     );
     // Many files keep only the dashboard's port on loopback.
     if (closed.length > 0 && closed.length === entry.get("ports").items().length) {
-      context.notes.demand(
-        closed[0]!.at,
-        `${key} listens only at one address, so its sites may be private. Check that before you add hosts`,
-      );
+      context.proxyGuards.push(closed[0]!.at);
+      context.notes.demand(closed[0]!.at, `${key} listens only at one address, so its sites may be private. ${CLOSED}`);
     }
     for (const { needs } of services) needs.delete(key);
   }

@@ -5,22 +5,21 @@ import type { Listener, Site } from "./listeners.ts";
 import { folderOf, type Service } from "./service.ts";
 import { labelsOf, portsOf } from "./short_syntax.ts";
 import type { ProxyStep, SiteSign } from "./proxied.ts";
+import { carriedList } from "./site_guards.ts";
 import { siteSigns } from "./site_signs.ts";
 
 const DNS_PORT = 53;
 
+const CLOSED = "The site is closed until you set its secret SITE_PASSWORD";
 /** The consequence of each kind of step, and the line for `[cell.http]` that replaces it. */
 const STEP_ADVICE: { readonly [kind in ProxyStep["kind"]]: [text: string, ...lines: string[]] } = {
-  password: [
-    "It is a guard that asks for a password. Before you add hosts, set a secret and name it below [cell.http]",
-    'password = "SITE_PASSWORD"',
-  ],
+  password: [`It is a guard that asks for a password. ${CLOSED}`],
   addresses: [
-    "It is a guard that checks the visitor's address. Before you add hosts, write its ranges below [cell.http]",
+    `It is a guard that checks the visitor's address. ${CLOSED}, or write its ranges instead of password`,
     'allow_from = ["RANGE"]',
   ],
-  login: ["It is a guard that asks another service for a login. Before you add hosts, protect the site in another way"],
-  unknown: ["It may be a guard. Check that before you add hosts"],
+  login: [`It is a guard that asks another service for a login. ${CLOSED}, which takes its place`],
+  unknown: [`It may be a guard. ${CLOSED}, or remove password from its cell.toml`],
   path: ["Cell passes each request to the program with its whole path. Have the program expect that"],
   https: ["Cell's gateway speaks plain HTTP to the program. Write a port for that below [cell.http]"],
   other: ["For headers and redirects: cell help guide sites"],
@@ -33,8 +32,10 @@ export function notePorts(context: Context, service: Service, member: Service, l
   const { signs, steps } = siteSigns(context, member);
   const site = listener?.site;
   if (site) noteSite(context, service, site, signs);
+  const list = carriedList(context, service);
   // Several routers often name one middleware.
   for (const { at, kind, name: step } of new Map(steps.map((one) => [one.kind + one.name, one])).values()) {
+    if (kind === "addresses" && list !== undefined) continue;
     const [text, ...lines] = STEP_ADVICE[kind];
     notes[kind === "other" ? "mention" : "demand"](at, `${name}: ${step} is not carried over. ${text}`, ...lines);
   }

@@ -14,6 +14,8 @@ export interface ProxyStep {
   readonly name: string;
   /** `other` neither keeps visitors out nor changes where a request goes. */
   readonly kind: "password" | "addresses" | "login" | "unknown" | "path" | "https" | "other";
+  /** The addresses that a list admits, if its label is a plain list. */
+  readonly ranges?: readonly string[];
 }
 
 /** The result of reading the labels of one proxy. */

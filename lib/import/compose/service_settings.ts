@@ -1,7 +1,8 @@
-import { MINUTE, toCellError } from "../../base/mod.ts";
+import { abbreviatedList, MINUTE, orElse, toCellError } from "../../base/mod.ts";
 import type { ValueType } from "../../host/toml/mod.ts";
 import { parseImageReference } from "../../image/format/mod.ts";
 import { CELL_KEYS } from "../../package/mod.ts";
+import { ignoredInMount } from "../../package/unbundled/mod.ts";
 import { type Setting, setting, type SettingValue, STAY_UP_LINE } from "../proposal/mod.ts";
 import { commandWithSecrets } from "./command_secrets.ts";
 import type { Connections } from "./connections.ts";
@@ -19,6 +20,7 @@ import { chooseUser } from "./root_user.ts";
 import type { Secrets } from "./secrets.ts";
 import { dataSettings, NO_PORT_VARIABLES } from "./servers.ts";
 import { folderOf, IMAGE_COMMAND, NAME_KEYS, replicasOf, type Service, textsOf } from "./service.ts";
+import { guardSettings } from "./site_guards.ts";
 import type { Storage } from "./storage.ts";
 import { problemOf } from "./value_problem.ts";
 
@@ -122,6 +124,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ...checked(settings.drainTimeoutMs, "stop_grace_period"),
     ...volumes.size > 0 ? checked(image.volumes, "volumes", [...volumes.keys()]) : [],
     ...files.length > 0 ? checked(image.mounts, "volumes", Object.fromEntries(files)) : [],
+    ...ignoredFileSettings(context, service, mounts),
     ...isAlone(context) ? [] : networkSettings(context, service),
     ...uses.length > 0 ? checked(program.uses, "depends_on", uses) : [],
     ...setting("cell", "after", after, "A deploy finishes these first."),
@@ -130,6 +133,7 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ...startSettings(service, translated),
     NO_PORT_VARIABLES,
     ...listenerSettings(listener),
+    ...listener?.table === "cell.http" ? guardSettings(context, service) : [],
     ...healthSettings(context, service, names),
     ...hasData ? dataSettings(service.server) : [],
     ...setting(
@@ -140,6 +144,24 @@ export function serviceSettings(context: Context, service: Service, translated: 
     ),
     ...replicas > 1 && canScale ? checked(CELL_KEYS.cluster.keep, "deploy", replicas) : [],
   ];
+}
+
+/** Docker shows the files of a mount that git ignores, and a deploy packs them only if `files` names them. */
+function ignoredFileSettings({ project, notes }: Context, service: Service, mounts: Storage["mounts"]): Setting[] {
+  // The deploy reports a folder that cannot be listed.
+  const ignored = [
+    ...new Set(
+      [...mounts.values()].filter((path) => project.hasFolder(path))
+        .flatMap((path) => orElse(() => ignoredInMount(project.path, path), [])),
+    ),
+  ];
+  if (ignored.length === 0 || problemOf(CELL_KEYS.service.files.type, ignored)) return [];
+  notes.mention(
+    service.entry.get("volumes").at,
+    `${service.name}: git ignores ${abbreviatedList(ignored)}, and they are packed without encryption. ` +
+      "Move those that the image does not need from files to exclude",
+  );
+  return setting("cell", "files", ignored, "Git ignores these files of the mounts.");
 }
 
 function isEntrypoint(key: string): boolean {

@@ -36,6 +36,19 @@ const ROUTER = "traefik.http.routers.a";
 const RULE = `${ROUTER}.rule=Host(\`a.test\`)`;
 const CADDY = ["caddy=a.test", "caddy.reverse_proxy={{upstreams 81}}"];
 
+test("a mount keeps the files that git ignores, except those that nobody misses", () => {
+  const files = {
+    ".git/HEAD": "",
+    ".gitignore": "*.ini\n*.log",
+    "conf/main": "",
+    "conf/users.ini": "",
+    "conf/a.log": "",
+  };
+  expect(imported({ a: { ...SITE, volumes: ["./conf:/conf:ro"] } }, {}, files).tables["a"].files).toEqual([
+    "conf/users.ini",
+  ]);
+});
+
 test("every name of a service stays, and its networks keep it apart", () => {
   const { tables, work } = imported({
     web: { ...SITE, links: ["api:backend"], depends_on: ["my_db"], environment: ["API=http://backend:80"] },
@@ -128,18 +141,17 @@ test.each([
 });
 
 test.each([
-  [[RULE, `${ROUTER}.middlewares=gzip,admin@docker`], 'password = "SITE_PASSWORD"'],
-  [[RULE, `${ROUTER}.middlewares=all`], 'password = "SITE_PASSWORD"'],
-  [[RULE, `${ROUTER}.middlewares=lan`], "allow_from"],
+  [[RULE, `${ROUTER}.middlewares=gzip,admin@docker`], "asks for a password"],
+  [[RULE, `${ROUTER}.middlewares=all`], "asks for a password"],
   [[RULE, `${ROUTER}.middlewares=sso`], "another service for a login"],
   [[RULE, `${ROUTER}.middlewares=gzip@file`], "may be a guard"],
   [[RULE, `${ROUTER}.tls.options=clients@file`], "may be a guard"],
   [[`${RULE} && ClientIP(\`10.0.0.0/8\`)`], "allow_from"],
   [[`${RULE} && !PathPrefix(\`/admin\`)`], "may be a guard"],
-  [["traefik.port=81", "traefik.frontend.auth.basic.users=ann:hidden"], 'password = "SITE_PASSWORD"'],
+  [["traefik.port=81", "traefik.frontend.auth.basic.users=ann:hidden"], "asks for a password"],
   [["traefik.port=81", "traefik.frontend.whiteList.sourceRange=10.0.0.0/8"], "allow_from"],
   [["traefik.frontend.rule=PathPrefixStrip:/a"], "whole path"],
-  [[...CADDY, "caddy.basic_auth=*", "caddy.basic_auth.ann=hidden"], 'password = "SITE_PASSWORD"'],
+  [[...CADDY, "caddy.basic_auth=*", "caddy.basic_auth.ann=hidden"], "asks for a password"],
   [[...CADDY, "caddy.route.0_forward_auth=sso:9091"], "another service for a login"],
   [[...CADDY, "caddy.@out.not=remote_ip 10.0.0.0/8"], "allow_from"],
   [[...CADDY, "caddy.import=private"], "may be a guard"],
@@ -155,7 +167,21 @@ test.each([
   const { tables, work, all } = imported({ proxy, a: { image: "a", labels, depends_on: ["proxy"] } });
   expect(Object.keys(tables)).toEqual(["app", "a"]);
   expect(work).toEqual([expect.stringContaining(text)]);
+  expect(tables["a"].http.password).toBe(text === "whole path" ? undefined : "SITE_PASSWORD");
   expect(all).not.toContain("hidden");
+});
+
+test.each([
+  ["lan", { allow_from: ["10.0.0.0/8", "192.0.2.7"] }],
+  ["lan,other", { password: "SITE_PASSWORD" }],
+  ["wrong", { password: "SITE_PASSWORD" }],
+])("the lists of addresses %s become %j", (names, http) => {
+  const lists = { lan: "10.0.0.0/8, 192.0.2.7", other: "10.1.0.0/16", wrong: "lan" };
+  const defined = Object.entries(lists).map(([name, ranges]) =>
+    `traefik.http.middlewares.${name}.ipallowlist.sourcerange=${ranges}`
+  );
+  const { tables } = imported({ a: { image: "a", labels: [RULE, `${ROUTER}.middlewares=${names}`, ...defined] } });
+  expect(tables["a"].http).toEqual(http);
 });
 
 test.each([
@@ -167,7 +193,9 @@ test.each([
   [{ volumes: [SOCKET], command: "--providers.file.directory=/routes" }, "", "the Docker socket"],
 ])("the proxy %j with the settings %j leaves %p to do", (keys, file, text) => {
   const services = { proxy: { image: "traefik", ...keys }, a: { image: "a", labels: [RULE] } };
-  expect(imported(services, {}, { "t.yml": file }).work).toEqual(text ? [expect.stringContaining(text)] : []);
+  const { work, tables } = imported(services, {}, { "t.yml": file });
+  expect(work).toEqual(text ? [expect.stringContaining(text)] : []);
+  expect(tables["a"].http.password).toBe(text === "may guard all sites" ? "SITE_PASSWORD" : undefined);
 });
 
 test.each([

@@ -97,7 +97,13 @@ function middlewareSteps(list: Entry, defined: ReadonlyMap<string, Entry>): Prox
     const chain = defined.get(`${prefix}chain.middlewares`);
     const [type = "", { at } = list] = defined.entries().find(([key]) => key.startsWith(prefix)) ?? [];
     if (chain) { for (const member of namesIn(chain)) names.add(member); }
-    else steps.push({ at, name: `the middleware ${name}`, kind: kindOf(type.slice(prefix.length)) });
+    else {
+      const labels = [...defined].filter(([key]) => key.startsWith(prefix));
+      // With `ipstrategy`, the list is about the address in a header.
+      const isList = labels.length === 1 && /list\.sourcerange$/.test(type);
+      const ranges = isList && { ranges: (labels[0]![1].text() ?? "").split(",").map((range) => range.trim()) };
+      steps.push({ at, name: `the middleware ${name}`, kind: kindOf(type.slice(prefix.length)), ...ranges });
+    }
   }
   return steps;
 }

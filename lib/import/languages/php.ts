@@ -1,9 +1,10 @@
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
-import { readAccessRules, ROUTER_FILE, routerScript } from "./php_access.ts";
+import { literalPattern, readAccessRules } from "./php_access.ts";
+import { type AccessRule, ROUTER_FILE, routerScript } from "./php_router.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
 import { readSources } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
@@ -22,20 +23,29 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   const root = dirname(INDEX_FILES.find((name) => project.hasFile(name))!);
   const ownLine = given?.includes("heroku-php-") ? undefined : given;
   const rules = readAccessRules(project, root);
-  const closed = ownLine === undefined ? rules.closed : [];
-  const ignored = [...rules.ignored, ...when(ownLine !== undefined, ...rules.closed.map((one) => `${one}/.htaccess`))];
-  // The top folder of a project has dot files that are no part of the site.
-  const hasRouter = ownLine === undefined && (root === "." || closed.length > 0);
-  const line = ownLine ?? [SERVER, "-t", root, ...when(hasRouter, ROUTER_FILE)].join(" ");
   const hasComposer = project.hasFile("composer.json");
   const isLaravel = project.hasFile("artisan");
   const data = isLaravel ? ["storage/", "database/database.sqlite"] : dataPaths(project, rules.closed);
-  const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)))
-    .filter((path) => !closed.some((folder) => path.startsWith(`${folder}/`)));
+  const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)));
+  const guards = [...rules.rules, ...served.map((path) => closingRule(relative(root, path)))];
+  const isGuarded = guards.some(({ isOpen }) => !isOpen);
+  // The top folder of a project has dot files that are no part of the site.
+  const hasRouter = ownLine === undefined && (root === "." || isGuarded);
+  const line = ownLine ?? [SERVER, "-t", root, ...when(hasRouter, ROUTER_FILE)].join(" ");
+  const ofSite = join(root, ".htaccess");
+  const shut = when(hasRouter, ...rules.selective.filter((path) => path !== ofSite));
+  const unapplied = when(
+    line.includes(" -S "),
+    ...when(rules.selective.includes(ofSite), `${ofSite} admits only some visitors or requests`),
+    ...when(
+      !hasRouter && isGuarded,
+      "PHP's own server would serve the files that .htaccess protects, or the site's data",
+    ),
+  );
   return {
     title: `${isLaravel ? "Laravel" : "PHP"}, with PHP's own server`,
     build: when(hasComposer, ["composer", "install", "--no-dev", "--no-interaction"]),
-    otherFiles: when(hasRouter, routerScript(root, closed)),
+    otherFiles: when(hasRouter, routerScript(guards)),
     command: commandOf(line),
     beforeRelease: isLaravel ? ["php", "artisan", "migrate", "--force"] : undefined,
     files: when(hasComposer, "vendor"),
@@ -43,24 +53,29 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
     possibleData: rules.closed.filter((folder) => mayHoldState(project, folder)).map((folder) => `${folder}/`),
     caches: [...when(isLaravel, "bootstrap/cache/"), ...when(project.hasFile("symfony.lock"), "var/")],
     env: { PHP_CLI_SERVER_WORKERS: "4" },
-    http: {},
+    http: { isClosed: unapplied.length > 0 },
     todos: [
-      ...when(served.length > 0, {
-        text: `Visitors can download ${served.join(", ")}. Before you publish the site, keep the pages in public/ ` +
-          "and the data outside of it, and import again.",
+      ...unapplied.map((why) => ({
+        text: `The site is closed until you set the secret SITE_PASSWORD, because ${why}. ` +
+          "Remove password from cell.toml when that is harmless, or use an image with Apache.",
+        isEssential: true,
+      })),
+      ...when(shut.length > 0, {
+        text: `${ROUTER_FILE} closes the folders of ${shut.join(", ")} to all visitors, because it cannot tell whom ` +
+          "those files admit. Change its rules, or use an image with Apache.",
         isEssential: true,
       }),
-      ...when(ignored.length > 0 && line.includes(" -S "), {
-        text: `PHP's own server ignores the rules that deny access in ${ignored.join(", ")}. ` +
-          "Before you publish the site, move the files that they protect out of it, or use an image with Apache.",
-        isEssential: true,
-      }),
-      ...when(ignored.length === 0 && !isLaravel && project.hasFile(`${root}/.htaccess`), {
-        text: "PHP's own server ignores the rules of .htaccess.",
+      ...when(!isLaravel && project.hasFile(`${root}/.htaccess`), {
+        text: "Of .htaccess, only the rules that refuse requests apply.",
         isEssential: false,
       }),
     ],
   };
+}
+
+/** Closes a file of data, and the journals beside it. */
+function closingRule(path: string): AccessRule {
+  return { folder: "/", subject: "rest", pattern: `^${literalPattern(path)}(?:-\\w+)?$`, isOpen: false };
 }
 
 /** The paths that the sources write, and the `closed` folders that hold the site's data. */

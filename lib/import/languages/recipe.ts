@@ -35,9 +35,13 @@ export interface Recipe {
   readonly possibleData?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   /** Undefined for a program that does not listen. */
-  readonly http?:
-    | { readonly static?: string; readonly spa?: true | undefined; readonly port?: number | undefined }
-    | undefined;
+  readonly http?: {
+    readonly static?: string;
+    readonly spa?: true | undefined;
+    readonly port?: number | undefined;
+    /** Whether the site gets `SITE_PASSWORD`. */
+    readonly isClosed?: boolean;
+  } | undefined;
   readonly todos?: readonly Todo[];
 }
 

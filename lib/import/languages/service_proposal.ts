@@ -2,7 +2,15 @@ import { join } from "node:path";
 import { buildVariables } from "../../project/build/mod.ts";
 import { parseEnvironment } from "../../package/mod.ts";
 import { withPasswordVariables } from "../compose/mod.ts";
-import { type ProjectFolder, type Proposal, type Setting, setting, STAY_UP_LINE, type Todo } from "../proposal/mod.ts";
+import {
+  type ProjectFolder,
+  type Proposal,
+  type Setting,
+  setting,
+  SITE_PASSWORD,
+  STAY_UP_LINE,
+  type Todo,
+} from "../proposal/mod.ts";
 import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
 
 /** The files with a program's variables, the one for a server first. */
@@ -56,6 +64,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
     ...Object.entries(env).flatMap(([key, value]) => setting("cell.env", key, value)),
     ...when(http !== undefined, { table: "cell.http", comment: 'Not public until you add hosts = ["example.com"].' }),
     ...setting("cell.http", "port", http?.port),
+    ...when(http?.isClosed === true, SITE_PASSWORD),
     ...setting("cell.http", "static", http?.static),
     ...setting("cell.http", "spa", http?.spa, "A path without a file gets index.html."),
   ];

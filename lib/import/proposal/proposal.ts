@@ -109,3 +109,11 @@ export const STAY_UP: Setting = {
 
 /** The same line for a todo. */
 export const STAY_UP_LINE: string = `stay_up = true   # ${STAY_UP.comment}`;
+
+/** Closes a site whose own guard does not work in Cell. */
+export const SITE_PASSWORD: Setting = {
+  table: "cell.http",
+  key: "password",
+  value: "SITE_PASSWORD",
+  comment: "Stands in for a guard that Cell lacks. The site is closed until this secret is set.",
+};
