@@ -2,16 +2,7 @@
  * Rewrites scripts/bytecode.order: `bun scripts/bytecode_order.ts BINARY`. Each process that ends with BUN_BYTECODE_ORDER_OUT
  * set writes down what it has used. The profiles are joined, the shortest-lived commands first.
  */
-import {
-  appendFileSync,
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { freePort } from "../bench/harness/mod.ts";
@@ -57,7 +48,6 @@ async function callServiceOfRun(options: { records: boolean }): Promise<void> {
 /** Records the processes that run for good on a machine with an application, so that they map fewer pages. */
 async function recordApplication(): Promise<void> {
   await run(["new", "shop", "--app"], { records: false });
-  appendFileSync(join(folder, "shop/notes/cell.toml"), "[cell.data]\n");
   const [http, ...others] = ["http", "consul", "dns", "public-http", "public-https"]
     .map((name) => [`--${name}`, `127.0.0.1:${freePort()}`] as const);
   await run(["up"], { records: true });

@@ -1,4 +1,4 @@
-import { appendFileSync, copyFileSync, readFileSync } from "node:fs";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KIB, MIB, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { processesOf, until } from "../../test/harness/mod.ts";
@@ -11,8 +11,9 @@ const SAMPLES = 7;
 const SAMPLE_MS = 5 * SECOND;
 const TOTAL = "PSS of all processes";
 const TOTAL_MIB_MAX = 140;
-/** The text that each variant adds to the settings of the template's database. */
-const VARIANTS = { "as generated": "", "with [cell.data]": "[cell.data]\n" } as const;
+/** The settings of the template's database in each variant. The reference's own template has no `[cell.data]`. */
+const NOTES = '[cell]\nname = "shop-notes"\nentry = "notes.ts"\n';
+const VARIANTS = { "without [cell.data]": NOTES, "as generated": `${NOTES}[cell.data]\n` } as const;
 
 /** MiB by metric. */
 type Sample = Record<string, number>;
@@ -54,7 +55,7 @@ async function startMachine(context: CaseContext, settings: string): Promise<Age
   const others = ["consul", "dns", "public-http", "public-https"].map((name) => `--${name}=127.0.0.1:${freePort()}`);
   await node.cell("deploy", "gateway", "--no-tokens", "--public", `--http=${http}`, ...others);
   await node.cell("new", "shop", "--app", "--in", shop);
-  appendFileSync(join(shop, "notes/cell.toml"), settings);
+  writeFileSync(join(shop, "notes/cell.toml"), settings);
   await node.cell("deploy", shop);
   await node.cell("call", "shop-web", "addNote", "text=milk");
   await until(async () => (await fetch(`http://${http}`, { headers: { host: "shop-web.localhost" } })).ok, "the page");

@@ -41,9 +41,9 @@ const notesConfig = (name: string): string =>
 name = "${name}"
 entry = "notes.ts"
 
-# Keeps the database on three nodes, so that it outlives a machine:
-# [cell.data]
-# copies = 3
+# Keeps the database on up to three nodes, so that it outlives a machine.
+[cell.data]
+copies = 3
 # stay_up = true   # Goes on while the other nodes are off. If the only public node burns, a person takes over.
 `;
 

@@ -45,7 +45,6 @@ async function loseVps(newName: string, replace: (reader: Reader) => Promise<voi
   await reader.type("cell setup root@vps --public");
   for (const board of ["attic", "cellar"]) await reader.type(`cell setup root@${board} --join root@vps`);
   await reader.type("cell new --app shop");
-  reader.write("shop/notes/cell.toml", '[cell]\nname = "shop-notes"\nentry = "notes.ts"\n[cell.data]\ncopies = 3\n');
   const http = `[cell.http]\nmethods = "/api"\nhosts = ["${HOST}"]\n`;
   reader.write("shop/web/cell.toml", `[cell]\nname = "shop-web"\nentry = "web.ts"\n${http}`);
   await reader.type("cell deploy shop --remote root@vps");
