@@ -20,7 +20,7 @@ export function doubtOf({ kind, obstacle }: LiveFolder, reading: Reading): strin
   if (unsound.length === 0) return undefined;
   const what = `${nameList(unsound.toSorted()).toWellFormed()} changed while its files were read one by one`;
   if (obstacle !== undefined) return `${what}, because ${obstacle}`;
-  return `${what}. Stop it during the backup, or give it [cell.data] (and a database server open_files = true)`;
+  return `${what}. Stop it during the backup, or give it [cell.data]`;
 }
 
 /** The warning of both `cell backup` and `cell restore`. */
