@@ -9,7 +9,7 @@ const OPENS = "warning: gateway loses --tokens";
 const KEEPS = "gateway keeps --tokens of the release before. --no-tokens turns it off";
 const TARGETS = [["node", []], ["spread", ["--spread", "node", "-i", "1"]], ["kept", ["--keep", "1"]]] as const;
 
-test.concurrent.each(TARGETS)("a gateway on the target %s is never opened in silence", async (_, flags) => {
+test.concurrent.each(TARGETS)("a gateway on the target %s is never opened in silence", async (target, flags) => {
   await using cluster = await TestCluster.start({ pi: {} });
   const node = cluster.node("pi");
   const deploy = async (...options: string[]) => (await node.ok([...DEPLOY, ...flags, ...options])).stderr;
@@ -34,9 +34,11 @@ test.concurrent.each(TARGETS)("a gateway on the target %s is never opened in sil
   expect(await deploy("--no-tokens", "--dry-run")).not.toContain("adds --tokens");
   expect(open).not.toContain(KEEPS);
 
-  await deploy("--no-tokens");
-  await deploy("--tokens");
-  expect(await isOpen()).toBe(false);
-  expect((await node.ok(["rollback", "gateway"])).stderr).toContain(OPENS);
-  expect(await isOpen()).toBe(true);
+  for (const options of [[], ["--tokens"]]) {
+    expect(await deploy("--no-tokens")).toContain(OPENS);
+    await deploy(...options);
+    const { stderr } = await node.cell(["rollback", "gateway", "--yes"]);
+    expect(stderr).toContain(target === "kept" ? "the earlier release lacks --tokens" : "keeps asking for tokens");
+    expect(await isOpen()).toBe(false);
+  }
 });

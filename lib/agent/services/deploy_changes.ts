@@ -93,9 +93,10 @@ export function previewOf(
   const preview = { service, isNew: before === undefined, changes: changes.filter(isShown), warnings };
   const role = roleOf(after.package);
   if (role === undefined) return preview;
-  const isOn = (value = ""): boolean => parseBoolean(value.trim()) === true;
-  const turnsOff = [...variablesOf(before?.env)].filter(([name, value]) => isOn(value) && !isOn(after.env[name]));
-  return { ...preview, role, turnsOff: turnsOff.map(([name]) => name) };
+  // An unset variable may be on by default.
+  const rankOf = (value = ""): number => [false, undefined, true].indexOf(parseBoolean(value.trim()));
+  const names = before === undefined ? [] : [...variablesOf({ ...before.env, ...after.env }).keys()];
+  return { ...preview, role, turnsOff: names.filter((name) => rankOf(after.env[name]) < rankOf(before?.env[name])) };
 }
 
 function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): DeployChange[] {

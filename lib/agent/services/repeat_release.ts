@@ -5,6 +5,8 @@
 import type { KeepAnswer } from "../../service/agent_api/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";
 import { CellError, notStartedError } from "../../base/mod.ts";
+import { withStricterTokens } from "../../gateway/settings/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 import { OBSERVE_MS_DEFAULT, unknownServiceError } from "../deployed/mod.ts";
 import { remembered, type RememberedRelease, type StoredService } from "../state/mod.ts";
@@ -15,6 +17,9 @@ import { protectedPackage } from "./protected_package.ts";
 import type { SecretValues } from "./sealed_port.ts";
 import { assertSingle } from "./single_instance.ts";
 import { waitForSecretsTrial, waitForTrial } from "./trial_wait.ts";
+
+const KEEPS_TOKENS = "the gateway keeps asking for tokens, because a rollback removes no protection. " +
+  "To turn them off, deploy it with --no-tokens";
 
 /** The releases that a service runs, the newest first, and then those that they have replaced. */
 export function historyOf(service: StoredService): RememberedRelease[] {
@@ -66,7 +71,10 @@ export async function protectedRelease(
   const predatesSandbox = replaced.every(({ marks }) => marks.predatesSandbox)
     ? earlier.marks.predatesSandbox
     : undefined;
-  return { earlier: { ...earlier, package: sha256, marks: { ...earlier.marks, predatesSandbox } }, warnings };
+  const env = roleOf(sha256) === "gateway" ? withStricterTokens(earlier.env, releases.at(-1)!.env) : undefined;
+  if (env !== undefined) warnings.push(KEEPS_TOKENS);
+  const marks = { ...earlier.marks, predatesSandbox };
+  return { earlier: { ...earlier, package: sha256, env: env ?? earlier.env, marks }, warnings };
 }
 
 /** Starts a trial of the running code with changed secrets. Throws like `SealedPort.withSecrets` and `waitForTrial`. */

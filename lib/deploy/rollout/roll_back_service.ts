@@ -1,4 +1,5 @@
-import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import type { DeployPreview, KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, requireKept } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import { brokenCallers, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
@@ -57,6 +58,7 @@ export async function beginRollback(
   const parties = on === undefined ? await knownParties(context) : [];
   // A rollback is an emergency, so it continues even if the preview fails.
   const preview = await agent.previewRollback(service, to).catch(() => undefined);
+  if (preview !== undefined) assertKeepsGuards(preview, roles);
   if (preview !== undefined) await confirmIfHarmful(preview, confirm, await brokenCallers(context, preview, [service]));
   const answer = await agent.rollback(service, to);
   await attribute(context, answer);
@@ -73,4 +75,19 @@ export async function beginRollback(
   const meetsNewerData = before.copies !== undefined && answer.action !== "unchanged";
   if (meetsNewerData) report(context, "data-not-rewound", service, `${service}: the data is not rewound`);
   return { answer, changesHosts, leavesBackup: false, meetsNewerData };
+}
+
+/**
+ * Throws if a rollback would turn off a role's guard, such as `--tokens`. The agent keeps a guard by itself, except among
+ * the encrypted variables of a kept role.
+ */
+function assertKeepsGuards({ service, role, turnsOff = [] }: DeployPreview, roles: readonly RoleEntry[]): void {
+  const options = roles.find(({ name }) => name === role)?.options ?? [];
+  const lost = options.find(({ variable, guard }) => guard !== undefined && turnsOff.includes(variable));
+  if (lost === undefined) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `rolling ${service} back: the earlier release lacks ${lost.flags}, and may ${lost.guard}. ` +
+      `Deploy the options that you want instead: cell deploy ${role} OPTIONS`,
+  );
 }

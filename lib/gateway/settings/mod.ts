@@ -4,3 +4,4 @@
  */
 export { gatewaySettings, TABLE_VARIABLE } from "./gateway_settings.ts";
 export { type ListenerName, wantedListeners } from "./listen_addresses.ts";
+export { withStricterTokens } from "./stricter_tokens.ts";
