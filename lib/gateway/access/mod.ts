@@ -33,4 +33,4 @@ export {
   type TokenRecord,
 } from "./token_files.ts";
 export { TokenGrants } from "./token_grants.ts";
-export { assertObserves, EMPTY_GRANT, type Grant } from "./request_permissions.ts";
+export { assertObserves, EMPTY_GRANT, type Grant, offersMethod } from "./request_permissions.ts";

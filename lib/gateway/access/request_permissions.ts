@@ -1,4 +1,6 @@
 import { CellError } from "../../base/mod.ts";
+import type { Method } from "../../schema/mod.ts";
+import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 
 /** The rights of a request that has passed the gate. */
 export interface Grant {
@@ -25,6 +27,15 @@ export const OPEN_GRANT: Grant = {
 
 /** The rights of a request for the dashboard's own files, which hold no data. */
 export const EMPTY_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false, mayCall: () => false };
+
+/**
+ * Whether a request may see and call a method of a service that it may call. Nobody gets the methods that carry proxied
+ * requests, with which a client could forge its address and Host. Only a client that may read the service's logs gets
+ * its handlers and schedules: a visitor must not report an order as paid.
+ */
+export function offersMethod(grant: Grant, service: string, name: string, { on }: Method): boolean {
+  return !isProxyMethod(name) && (on === undefined || grant.maySee(service));
+}
 
 /** Throws PERMISSION_DENIED unless the request may read the dashboard, logs, metrics and the catalog. */
 export function assertObserves(grant: Grant): void {

@@ -4,7 +4,6 @@ import { type Step, WAIT_MS_MIN } from "../../rpc/recording/mod.ts";
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { parseLongJson } from "../../schema/json/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import {
   causedBy,
   HttpError,
@@ -16,7 +15,7 @@ import {
   type RequestRecorder,
   takesStream,
 } from "../http_mapping/mod.ts";
-import type { Grant } from "../access/mod.ts";
+import { type Grant, offersMethod } from "../access/mod.ts";
 import { isBodyHidden, RETRY_AFTER } from "../proxy/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
 import { PLAIN_TIMEOUT_MS, readCallHeaders } from "./call_headers.ts";
@@ -149,12 +148,12 @@ export class CallHandler {
     const wait = performance.now() - startedAtMs < WAIT_MS_MIN ? undefined : waited();
     // An idle client has not yet seen the release from which the visitor has its page.
     if ((affinity?.lot ?? affinity?.instance) !== undefined) await this.clients.clientOf(service).releases();
-    // Hide the internal methods that carry proxied HTTP requests. A client that called one directly could forge its
-    // address and Host.
-    if (Object.hasOwn(schema.methods, name) && !isProxyMethod(name)) {
-      return { service, name, method: schema.methods[name]!, schema, grant, http, affinity, wait };
+    const isOffered = (one: string): boolean => offersMethod(grant, service, one, schema.methods[one]!);
+    if (Object.hasOwn(schema.methods, name) && isOffered(name)) {
+      const requestId = requestIdOf(request);
+      return { service, name, method: schema.methods[name]!, schema, grant, requestId, http, affinity, wait };
     }
-    const names = Object.keys(schema.methods).filter((other) => !isProxyMethod(other));
+    const names = Object.keys(schema.methods).filter(isOffered);
     const hint = didYouMean(name, names) || ` It has ${abridged(names, 10).join(", ") || "none"}.`;
     throw refusal("NOT_FOUND", `${service} has no method ${quoted(name)}.${hint}`);
   }

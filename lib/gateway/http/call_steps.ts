@@ -1,4 +1,13 @@
-import { CellError, certainlyNotStarted, type Code, GrowableBuffer, jsonText, toCellError } from "../../base/mod.ts";
+import {
+  CellError,
+  certainlyNotStarted,
+  type Code,
+  GrowableBuffer,
+  jsonText,
+  outageOf,
+  toCellError,
+} from "../../base/mod.ts";
+import { generalError, isUnplanned } from "../../rpc/call_conventions/mod.ts";
 import type { Step } from "../../rpc/recording/mod.ts";
 import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
@@ -18,6 +27,7 @@ export interface Target {
   readonly method: Method;
   readonly schema: Schema;
   readonly grant: Grant;
+  readonly requestId: string;
   /** See `CallRequest.http`. */
   readonly http?: Uint8Array | undefined;
   /** See `CallRequest.affinity`. */
@@ -99,6 +109,9 @@ export function forClient(thrown: unknown, target: Target): CellError {
 function shownError(error: CellError, target: Target): CellError {
   const isUnstarted = certainlyNotStarted(error);
   if (error instanceof HttpError) return error;
+  if (isUnplanned(error) && outageOf(error) === undefined && !target.grant.maySee(target.service)) {
+    return generalError(error, target.requestId);
+  }
   if (!isUnstarted) return nestedError(error, target.grant);
   if (error.code === "INVALID_ARGUMENT") return withExample(withoutQuotes(error, target.grant), target);
   return error.code === "CANCELLED"

@@ -1,4 +1,4 @@
-import { CellError, type Code, jsonText, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, type Code, jsonText, notStartedError, SECOND } from "../../base/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { causedBy } from "./failure_reason.ts";
 
@@ -29,6 +29,9 @@ export const JSON_HEADERS = {
   "X-Content-Type-Options": "nosniff",
 } as const;
 
+/** The message for a fault of the gateway itself, whose own text may name files of its machine. */
+const OWN_FAILURE = "the gateway failed. Its log has the reason under the id in X-Forwarded-Cell-Request-Id";
+
 /** A refusal for which HTTP has a more exact status than that of its code, such as 405 and 413. */
 export class HttpError extends CellError {
   constructor(readonly status: number, code: Code, message: string, readonly headers: Record<string, string> = {}) {
@@ -48,7 +51,7 @@ export function errorBody({ code, message, data }: CellError): { code: Code; mes
 
 /** The answer for anything that was thrown: its status, and `{code, message, data}`. */
 export function errorResponse(thrown: unknown): Response {
-  const error = toCellError(thrown, "INTERNAL");
+  const error = thrown instanceof CellError ? thrown : causedBy(new CellError("INTERNAL", OWN_FAILURE), thrown);
   const headers = new Headers({ ...JSON_HEADERS, ...(error instanceof HttpError && error.headers) });
   const waitMs = (error.data as { retryAfterMs?: unknown } | null | undefined)?.retryAfterMs;
   if (Number.isFinite(waitMs)) headers.set("Retry-After", String(Math.max(1, Math.ceil(Number(waitMs) / SECOND))));

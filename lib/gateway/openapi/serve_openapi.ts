@@ -2,7 +2,7 @@ import { answerWithin, jsonText, SECOND, toCellError } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { JSON_HEADERS, quoted, refusal } from "../http_mapping/mod.ts";
 import type { Gateway } from "../context/mod.ts";
-import type { Grant } from "../access/mod.ts";
+import { type Grant, offersMethod } from "../access/mod.ts";
 import { openApiDocument } from "./openapi_document.ts";
 
 /** The timeout for fetching a service's schema. A service that takes longer is left out of the OpenAPI document. */
@@ -26,7 +26,8 @@ export function serveOpenApi(
           const schema = await answerWithin(schemaOf(name, grant), SCHEMA_MS_MAX, () => {
             throw refusal("UNAVAILABLE", `${name} does not answer`);
           });
-          return [{ ...schema, name }];
+          const methods = Object.entries(schema.methods).filter((entry) => offersMethod(grant, name, ...entry));
+          return [{ ...schema, name, methods: Object.fromEntries(methods) }];
         } catch (error) {
           if (chosen !== undefined) throw error;
           if (toCellError(error).code !== "PERMISSION_DENIED") silent.push(name);

@@ -38,6 +38,8 @@ export function handlersOf(
     const options = servedOptions(`${name} of ${path}`, methodOptionsOf(fn), handling);
     if (options?.idempotent) method.idempotent = true;
     if (options?.timeoutMs !== undefined) method.timeoutMs = options.timeoutMs;
+    // A source's schema marks no scheduled method, and the gateway has to keep it from visitors.
+    if (handling !== undefined) method.on ??= handling.on;
     handlers[name] = {
       fn: handling?.cron === undefined ? fn as Handler["fn"] : oncePerEvent(fn as Handler["fn"]),
       ...(self === undefined ? {} : { self }),
