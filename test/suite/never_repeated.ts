@@ -61,6 +61,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/exec",
   "test/gateway/default_access",
   "test/gateway/access",
+  "test/gateway/visitors",
   "test/gateway/cluster",
   "test/gateway/confined_clients",
   "test/gateway/third_party/consul",

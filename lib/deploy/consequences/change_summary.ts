@@ -102,7 +102,9 @@ function withOptionNames(
     const option = role?.options?.find(({ variable }) => change.key === VARIABLE_PREFIX + variable);
     if (option === undefined) return change;
     const { flags, variable, guard } = option;
-    if (guard !== undefined && turnsOff.includes(variable)) return { ...change, key: flags, after: null, opens: guard };
+    if (guard !== undefined && turnsOff.includes(variable)) {
+      return { ...change, key: flags, before: change.before ?? change.after, after: null, opens: guard };
+    }
     const wasOff = guard !== undefined && change.after === null;
     return { ...change, key: wasOff ? negatedFlag(option) : flags.split(" ")[0]! };
   });
