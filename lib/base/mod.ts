@@ -117,7 +117,8 @@ export {
 } from "./app_names.ts";
 export * from "./unreachable_nodes.ts";
 export * from "./variable_template.ts";
-export { isSecretPlaceholder, withSecrets } from "./secret_placeholder.ts";
+export { isSecretPlaceholder, withSecrets, withSecretWords } from "./secret_placeholder.ts";
+export { hasUsualQuoting, isShellCall, openQuoteOf } from "./shell_script.ts";
 export * from "./host_mount.ts";
 export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";
 export * from "./header_list.ts";

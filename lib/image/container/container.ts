@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import { filledTemplates, plainVariables, SECOND, toCellError, withSecrets } from "../../base/mod.ts";
+import { filledTemplates, plainVariables, SECOND, toCellError, withSecretWords } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch, removeTree, type ResourceLimits, USUAL_SUBNET } from "../../host/sandbox/mod.ts";
 import { anonymousFile, ownsDevices, type ProcessEntry, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
@@ -223,7 +223,7 @@ export class Container {
     assertExecutable(command[0]!, described);
     this.#isInit = posix.basename(command[0]!) === "init";
     const { bubblewrap, running } = this.order;
-    const words = command.map((word) => withSecrets(word, described.env));
+    const words = withSecretWords(command, described.env);
     const files = [anonymousFile(containerOptions(described)), anonymousFile(seccompFilter({ hasOneUser: true }))];
     const options = ["--args", String(FIRST_FILE), "--seccomp", String(FIRST_FILE + 1)];
     const surroundings = { env: { PATH: DEFAULT_PATH }, folder: "/" };

@@ -1,15 +1,9 @@
 /** Writes the secrets into a command. A shell's script reads them from variables, so that it does not interpret them. */
+import { hasUsualQuoting, isShellCall, openQuoteOf } from "../../base/mod.ts";
 import type { Context } from "./context.ts";
 import { hasMark, type Password, Passwords } from "./passwords.ts";
 import type { Secrets } from "./secrets.ts";
 import type { Service } from "./service.ts";
-
-/** Matches the words before a shell's script. */
-const SHELL_CALL = /(?:^|[ /])(?:ba|da|a|z)?sh(?: -[\w-]+| pipefail)* -[a-z]*c[a-z]*(?: -[a-z-]+)*$/;
-/** Matches the syntax that has other rules for quotes: here-documents, substitutions, comments and escapes. */
-const OTHER_QUOTING = /<<|\$[('"]|`|#.*['"]|[\\$]$/;
-/** Matches a script up to its first quote that is not closed. */
-const CLOSED_PART = /^(?:[^\\'"]|\\.|'[^']*'|"(?:[^\\"]|\\.)*")*/s;
 
 /** Returns the words of a service's command `key`, with secrets in place of the marks of passwords. */
 export function commandWithSecrets(
@@ -26,12 +20,12 @@ export function commandWithSecrets(
     passwords.replace(word, (password, offset) => {
       const name = names.get(password);
       if (name === undefined) return "";
-      if (SHELL_CALL.test([...entrypoint, ...words.slice(0, index)].join(" "))) {
+      if (isShellCall([...entrypoint, ...words.slice(0, index)])) {
         const before = word.slice(0, offset);
-        if (!OTHER_QUOTING.test(before)) return variableAfter(before, name);
+        if (hasUsualQuoting(before)) return variableAfter(before, name);
         notes.mention(
           service.entry.get(key).at,
-          `${service.name}: a shell interprets the value of ${name} in ${key}. Give it only letters and digits`,
+          `${service.name}: Cell cannot quote ${name} in ${key}, so it starts only if that value has letters and digits alone`,
         );
       }
       return `{secret:${name}}`;
@@ -52,7 +46,7 @@ export function withPasswordVariables(
     const words = passwords.hideInWords("PASSWORD", command ?? [], "command");
     if (!words.some(hasMark)) return command;
     const quoted = words.map((word) => /^[\w./:=@\0-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-    const isScript = words.length === 3 && SHELL_CALL.test(words.slice(0, 2).join(" "));
+    const isScript = words.length === 3 && isShellCall(words.slice(0, 2));
     const script = isScript ? words[2]! : `exec ${quoted.join(" ")}`;
     const text = passwords.replace(script, (one, offset) => variableAfter(script.slice(0, offset), nameOf(one)));
     return [...isScript ? words.slice(0, 2) : ["sh", "-c"], text];
@@ -62,6 +56,6 @@ export function withPasswordVariables(
 
 /** Quotes a variable for its place in a script. The `?` ends the script if the image's entrypoint has removed it. */
 function variableAfter(script: string, name: string): string {
-  const openQuote = script.replace(CLOSED_PART, "").charAt(0);
+  const openQuote = openQuoteOf(script);
   return openQuote === '"' ? `\${${name}?}` : `${openQuote}"\${${name}?}"${openQuote}`;
 }

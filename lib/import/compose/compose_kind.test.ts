@@ -302,7 +302,7 @@ test("a secret in a script whose quotes are unclear is named", () => {
     ".env": "A_KEY=hidden",
   });
   expect(tables["a"]).toMatchObject({ command: ["sh", "-c", "cat <<'E'\n{secret:A_KEY}\nE"] });
-  expect(todos).toContain("a shell interprets the value of A_KEY");
+  expect(todos).toContain("Cell cannot quote A_KEY");
 });
 
 test("a worker that shares a volume with its site becomes a sidecar, with its own variables", () => {
