@@ -11,8 +11,9 @@ import {
   temporaryFolderOf,
 } from "../../host/sandbox/mod.ts";
 import { type ContainerOrder, imageProblem, keptFolderOf } from "../../image/container/mod.ts";
+import { withCronUser } from "../../image/cron/mod.ts";
 import { unpackedImage } from "../../image/store/mod.ts";
-import { packageManifest } from "../../package/mod.ts";
+import { packageManifest, programSettings } from "../../package/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 import {
@@ -102,9 +103,16 @@ export function containerOrder(
   running: ContainerOrder["running"],
 ): ContainerOrder {
   if (running === undefined) hostPathsOfPackage(sha256);
+  const own = unpackedImageOf(sha256)!;
+  const { image, command } = programSettings(packageManifest(sha256));
+  const sidecars = Object.entries(sidecarImagesOf(sha256)).map(([name, one]) => {
+    const written = image!.sidecars![name]!;
+    return [name, { ...one, config: withCronUser({ ..."image" in written && written, config: one.config }) }] as const;
+  });
   return {
-    ...unpackedImageOf(sha256)!,
-    sidecars: sidecarImagesOf(sha256),
+    root: own.root,
+    config: withCronUser({ config: own.config, entrypoint: image!.entrypoint, command }),
+    sidecars: Object.fromEntries(sidecars),
     env: {
       ...filtered(env, (name) => !OF_WORKER.includes(name)),
       ...filtered(worker.env, (name) => SHARED.includes(name)),

@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { READS_MAX } from "./image_files.ts";
-import { type CronSubject, needsRootForCron } from "./mod.ts";
+import { type CronSubject, needsRootForCron, withCronUser } from "./mod.ts";
 
 let folder: string;
 eachInFolder((made) => folder = made);
@@ -33,10 +33,21 @@ function needsRoot(cmd: string, files: Files, settings: Partial<CronSubject> = {
   return needsRootForCron({ root, config, filesFolder: join(folder, "packed"), mounts: {}, volumes: [], ...settings });
 }
 
+test.each([
+  ["", "crond -f", "", "root"],
+  ["", "/sbin/tini -- /usr/sbin/cron -f", "", "root"],
+  ["", "/bin/sh -c cron && tail -f /log", "", "root"],
+  ["/enter", "crond -f", "", "root"],
+  ["/enter", "sh -c crond && serve", "", ""],
+  ["", "crond -f", "app", "app"],
+  ["", "serve", "", ""],
+])("the entrypoint %p with the command %p and the user %p runs as %p", (entrypoint, cmd, user, expected) => {
+  const words = { entrypoint: entrypoint === "" ? [] : [entrypoint], cmd: cmd.split(" ") };
+  const config = { ...words, env: {}, user, workdir: "", volumes: [], ports: [], stopSignal: "" };
+  expect(withCronUser({ config }).user).toBe(expected);
+});
+
 test.each<[string, Files]>([
-  ["crond -f", {}],
-  ["/sbin/tini -- /usr/sbin/cron -f", {}],
-  ["/bin/sh -c cron && tail -f /log", {}],
   ["start", { ...JOB, "usr/local/bin/start": "set -e\nservice cron start\nexec nginx" }],
   ["sh /a", { "a": ". /b.sh", "b.sh": 'echo "$WHEN backup" | crontab -\ncrond >/dev/null &' }],
   ["/a", { "a": "crond", "etc/periodic/hourly/backup": "" }],

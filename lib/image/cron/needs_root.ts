@@ -35,9 +35,23 @@ export interface CronSubject {
   readonly volumes: readonly string[];
 }
 
+type CronCommand = Pick<CronSubject, "config" | "entrypoint" | "command">;
+
+/**
+ * Returns an image's configuration, with the user root if it names none and its command starts cron. Docker runs it as
+ * root too. An entrypoint before another command leaves the user as it is, because as root it may start itself for ever.
+ */
+export function withCronUser(subject: CronCommand): ImageConfig {
+  const { config, entrypoint = config.entrypoint } = subject;
+  if (config.user !== "") return config;
+  const isCron = entrypoint.length === 0 ? startsCron(commandText(subject)) : isCronDaemon(argumentsOf(subject));
+  return isCron ? { ...config, user: "root" } : config;
+}
+
 /** Whether a container is not root, and starts a cron daemon that has jobs. */
 export function needsRootForCron(subject: CronSubject): boolean {
-  const { root, config, filesFolder, mounts, volumes, user = config.user, workdir = config.workdir } = subject;
+  const { root, config, filesFolder, mounts, volumes, user = withCronUser(subject).user, workdir = config.workdir } =
+    subject;
   if (/^(?:root|0)(?::|$)/.test(user)) return false;
   const open = (): ImageFiles => new ImageFiles(root, filesFolder, mounts);
   const command = commandText(subject);
@@ -52,13 +66,18 @@ export function needsRootForCron(subject: CronSubject): boolean {
 }
 
 /** The entrypoint and its arguments are two commands, because most entrypoints end by executing their arguments. */
-function commandText({ config, entrypoint, command = [] }: CronSubject): string {
-  const args = command.length > 0 || entrypoint !== undefined ? command : config.cmd;
+function commandText(subject: CronCommand): string {
+  const { config, entrypoint } = subject;
+  const args = argumentsOf(subject);
   const own = `${config.entrypoint.join(" ")};`;
   const text = `${(entrypoint ?? config.entrypoint).join(" ")}; ${args.join(" ")}`.trim();
   const whole = text.replace(/\{entrypoint\};?$/, () => own + config.cmd.join(" ")).replace("{entrypoint}", () => own);
   // The arguments of a supervisor name its services.
   return `${whole}\n${whole.replace(";", " ")}`;
+}
+
+function argumentsOf({ config, entrypoint, command = [] }: CronCommand): readonly string[] {
+  return command.length > 0 || entrypoint !== undefined ? command : config.cmd;
 }
 
 function startsCron(script: string): boolean {

@@ -75,11 +75,11 @@ describe.skipIf(isSkipped)("beside podman", () => {
     }
   });
 
-  test("cron runs its jobs with the line that the deploy names", async () => {
-    await start("cron", 'user = "root"');
+  test("cron runs its jobs as root", async () => {
+    await start("cron", "");
     await untilBothHave("cron", "/tmp/ran");
     expect(await inBoth("cron", "cat /tmp/ran")).toEqual(["ran as root\n", "ran as root\n"]);
-    machine.write("other/cell.toml", `[cell]\nimage = "oci:${join(SERVERS_FOLDER, "cron")}"`);
+    machine.write("other/cell.toml", `[cell]\nimage = "oci:${join(SERVERS_FOLDER, "cron")}"\nuser = "1000"`);
     expect((await machine.cell(["deploy", "other", "--dry-run"])).stderr).toContain('user = "root"');
   });
 
