@@ -195,8 +195,9 @@ export const FINDING_RULES = {
     severity: "warning",
     namesService: true,
     isPerNode: true,
-    meaning: "Installed code runs without a sandbox, and can read the node's keys.",
-    advice: "`cell doctor` says what adds a sandbox. Then run `cell restart SERVICE`.",
+    meaning: "A service can read the files of the node's user, although its settings do not ask for that.",
+    advice:
+      "Deploy it again. If the machine has no sandbox, `cell doctor` says what adds one; then run `cell restart SERVICE`.",
   },
   "program-exposed": {
     group: "node",
