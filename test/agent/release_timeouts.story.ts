@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { closeSync, existsSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, existsSync, mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { DEFAULT_TIMEOUTS } from "../../lib/agent/core/mod.ts";
 import { longestDrainMs, timeoutsOf } from "../../lib/agent/process/mod.ts";
 import { bindMessageSocket, receiveDescriptors } from "../../lib/host/sys/mod.ts";
@@ -27,6 +27,8 @@ function service(name: string, line: string, source = SLOW): string {
 /** Begins a call that goes on for ever. */
 async function beginCall(name: string) {
   const file = join(machine.home, "data", name, "waiting");
+  // Only a deployed service has the folder already.
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const finished = machine.cell(["call", name, "wait", `file=${file}`]);
   await until(() => existsSync(file), "the call");
   return { finished };

@@ -150,6 +150,8 @@ test.concurrent.each([
   const name = what.replaceAll(" ", "-");
   const installed = Object.entries(files).map(([path, text]) => [`node_modules/culprit/${path}`, text]);
   const source = 'import "culprit"; export const check = () => 1;';
+  // In a sandbox, the last two fail where they are installed too, so only the start of the service reports them.
+  machine.write(`${name}/cell.toml`, '[cell.capsid]\nsandbox = "off"\n');
   const { exit, stderr } = await machine.cell([
     "deploy",
     project(name, { ...Object.fromEntries(installed), [`${name}.ts`]: source }),

@@ -119,7 +119,7 @@ test("a port that is in use is named, and opens when a deploy finds it free", as
 test("a release without the table closes the port, and a rollback opens it again", async () => {
   expect(await deploy("git", "")).toMatchObject({ exit: 0 });
   await until(async () => await visit() === "ECONNREFUSED", "the port to close");
-  expect((await node.ok(["rollback", "git"])).stderr).toContain(`${PUBLIC} = ${OWN}`);
+  expect((await node.ok(["rollback", "git", "--yes"])).stderr).toContain(`${PUBLIC} = ${OWN}`);
   await until(async () => await visit() === "hello YOU", "the port to open");
 });
 

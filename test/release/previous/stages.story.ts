@@ -20,6 +20,7 @@ test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)(
     install(bob, old);
     await bob.up();
     await bob.deploy("billing", 'export const token = (): string => "live";');
+    ann.write("cell.toml", `[cell.capsid]\nread = ["${old}"]\n`);
     const deploy = (
       stage: string,
       node: string,
