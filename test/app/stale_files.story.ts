@@ -34,6 +34,20 @@ test("a deploy names what the build has made and the package leaves out", async 
   for (const key of ["files", "exclude"]) expect(await deploy(`${key} = [".next"]\n`)).not.toContain("not packed");
 }, MINUTE);
 
+test.each([[[]], [["--keep", "1"]]])(
+  "with %j, a build does not go without an earlier public variable",
+  async (options) => {
+    await using node = new ClusterNode("ann");
+    await node.up();
+    node.write("web/cell.toml", `[cell]\n${WORKER}build = ["true"]\n`);
+    const deploy = ["deploy", "web", "--observe", "0", ...options];
+    await node.ok([...deploy, "--env", "VITE_API=one", "--env", "LEVEL=debug"]);
+    expect(await node.cell(deploy)).toMatchObject({ exit: 1, stderr: expect.stringContaining("it has VITE_API from") });
+    await node.ok([...deploy, "--env", "VITE_API=one", "--dry-run"]);
+  },
+  MINUTE,
+);
+
 test("a deploy stops if its database would not arrive, and never replaces the node's", async () => {
   await using node = new ClusterNode("ann");
   await node.up();

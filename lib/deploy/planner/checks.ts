@@ -24,6 +24,7 @@ import { checkSticky } from "./sticky_advice.ts";
 import { checkTypes } from "./type_check.ts";
 import { checkUnappliedFiles } from "./unapplied_files.ts";
 import { checkUsedPorts, checkUses } from "./used_services.ts";
+import { checkBuildVariables } from "./build_variables.ts";
 import { checkKeptDatabases } from "./kept_databases.ts";
 
 /** The moments of planning, in their order. Each is named for what has just happened. */
@@ -68,6 +69,7 @@ const CHECKS: readonly Check[] = [
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.
   { run: checkEvents, alone: ["built"], inApp: ["previewed"] },
+  { run: checkBuildVariables, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkSharedEvents, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkSandboxPaths, alone: ["built"], inApp: [] },
   { run: checkLeftCallees, alone: [], inApp: ["previewed"] },

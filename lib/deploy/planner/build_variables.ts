@@ -1,0 +1,48 @@
+import { CellError, nameList } from "../../base/mod.ts";
+import { buildVariables } from "../../project/build/mod.ts";
+import type { DeployPreview } from "../../service/agent_api/mod.ts";
+import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import { VARIABLE_PREFIX } from "../consequences/mod.ts";
+import type { Context } from "../model/mod.ts";
+import { askOfDeployed } from "../packages/mod.ts";
+import type { Draft } from "./draft.ts";
+
+/**
+ * Refuses a build that has lacked a public variable which the service keeps from an earlier deploy. The pages would have
+ * `undefined` in its place. No agent hands out the value of a variable, so the user has to give it again.
+ */
+export async function checkBuildVariables({ agent }: Context, { services, options }: Draft): Promise<void> {
+  for (const { built: { service, config }, previews } of services) {
+    if (config.build === undefined) continue;
+    const given = { ...process.env, ...config.env, ...options.variables };
+    const removed = previews.flatMap(({ preview }) => removedVariables(preview));
+    const others = (await deployedVariables(agent, service)).filter((name) =>
+      !(name in given) && !removed.includes(name)
+    );
+    const lacking = Object.keys(buildVariables(Object.fromEntries(others.map((name) => [name, ""]))));
+    if (lacking.length === 0) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `deploying ${service}: it has ${
+        nameList(lacking)
+      } from an earlier deploy, and its build has not got the value. ` +
+        "Write it below [cell.env], or give it again with --env",
+    );
+  }
+}
+
+/** The names of a service's variables. A preview of the same code without any would remove each of them. */
+async function deployedVariables(agent: AgentClient, service: string): Promise<string[]> {
+  const preview = await askOfDeployed(agent, service, async (sha256) => {
+    const request = { service, package: sha256, mode: "swap", env: {} } as const;
+    return await findKept(agent, service) === null
+      ? await agent.previewDeploy(request)
+      : await agent.previewKeep(request);
+  });
+  return removedVariables(preview);
+}
+
+function removedVariables(preview: DeployPreview | undefined): string[] {
+  return (preview?.changes ?? []).filter(({ key, after }) => key.startsWith(VARIABLE_PREFIX) && after === null)
+    .map(({ key }) => key.slice(VARIABLE_PREFIX.length));
+}
