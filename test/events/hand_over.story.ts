@@ -80,7 +80,7 @@ test("a drain moves waiting, delayed and dead events, with their order and their
   const book = home.write("shared/book.txt", "");
   shareFolder(home);
   const booked = () => readFileSync(book, "utf8").split("\n").slice(0, -1).map(Number);
-  await home.deploy("ledger", LEDGER, ["--env", `BOOK=${book}`]);
+  await home.deploy("ledger", LEDGER, ["--env", `BOOK=${book}`, "--yes"]);
   expect((await home.cell(["events", "retry", "--all", "ledger.book"])).stderr).toContain(`${MANY} events go again`);
   await until(() => booked().length >= 2 * MANY, "all events");
   expect(byKey(booked())).toEqual(byKey([...range(MANY, MANY), ...range(0, MANY)]));

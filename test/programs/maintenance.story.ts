@@ -110,9 +110,15 @@ story("no failed check restarts an instance while a command runs, from any node,
 
 story("a worker that a command blocks does not count as hung meanwhile", async () => {
   await using machine = await NodeMachine.up({ heartbeat: "1s" });
-  await machine.deploy("busy", "export const pid = (): number => process.pid;");
+  await machine.deploy(
+    "busy",
+    `import { readlinkSync } from "node:fs";
+    export const pid = (): number => process.pid;
+    export const pidInSandbox = (): string => readlinkSync("/proc/self");`,
+  );
   const pid = await machine.call<number>("busy", "pid");
-  const script = `kill -STOP ${pid}; sleep 15; kill -CONT ${pid}`;
+  const inner = await machine.call<string>("busy", "pidInSandbox");
+  const script = `kill -STOP ${inner}; sleep 15; kill -CONT ${inner}`;
   await machine.ok(["exec", "busy", "--inside", "--", "sh", "-c", script]);
   expect(await machine.call<number>("busy", "pid")).toBe(pid);
 });
