@@ -5,14 +5,13 @@ import { warn } from "../terminal/warn.ts";
 
 /**
  * After a rollback, warns of database migrations that are newer than the restored release. Never throws, and does not
- * wait if no node owns the service's data at the moment. See `BegunRollback` for `leavesBackup`.
+ * wait if no node owns the service's data at the moment.
  */
-export async function sayIfSchemaChanged(service: string, release: number, leavesBackup: boolean): Promise<void> {
+export async function sayIfSchemaChanged(service: string, release: number): Promise<void> {
   let hasBackup = true;
-  const firstStep = leavesBackup ? ", deploy the earlier code with the newer [cell.data], and run" : "";
   const advice = (time: string): string =>
-    hasBackup || leavesBackup
-      ? `To rewind the data too, and lose all later writes${firstStep}: cell data restore ${service} --at ${time}`
+    hasBackup
+      ? `To rewind the data too, and lose all later writes: cell data restore ${service} --at ${time}`
       : "There is no backup to restore";
   try {
     const owner = (await surveyData(service)).nodes.find(({ role }) => role === "owner");

@@ -16,11 +16,11 @@ import { parseCount } from "../options/parse_count.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { noAppError } from "../remote/app_operand.ts";
 import { stdoutStyle } from "../terminal/color.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { confirmDiscard } from "./confirm_discard.ts";
-import { openingQuestion } from "./confirm_opening.ts";
 
 const RELEASE_NUMBER_MAX = 2 ** 31;
 /** The number of digits of a package's hash to show. */
@@ -44,7 +44,7 @@ export function command({ roles }: Program): AnyCommand {
       ["cell rollback hello --to 4", "one of those that --list shows"],
       ["cell rollback .", "the last deploy of an application"],
     ],
-    notes: "Code and variables go back. The number of instances and the secrets stay.",
+    notes: "Code and variables go back. Instances, secrets and protections stay.",
   })
     .argument(
       "<service>",
@@ -54,7 +54,7 @@ export function command({ roles }: Program): AnyCommand {
     .option("--to <release>", "its number", (text) => parseCount(text, 1, RELEASE_NUMBER_MAX))
     .option("-l, --list", "only list the releases")
     .option("-d, --detach", "do not wait until it is done")
-    .option("--yes", "do not ask before it opens or discards something")
+    .option("--yes", "do not ask before it opens, breaks or discards something")
     .option("--dry-run", "of an application: only say what would go back")
     .option("--json", "print { service, release, again, skipped, ... }, or the list")
     .option("--on <node>", ON_NODE)
@@ -72,12 +72,16 @@ export function command({ roles }: Program): AnyCommand {
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       const { on, yes = false } = options;
       await confirmDiscard(printingContext(agent), [{ service, to, where: before.isKept ? "cluster" : "node" }], yes);
-      const confirmOpening = openingQuestion(yes);
-      const begun = await beginRollback(printingContext(agent), service, before, { to, on, roles, confirmOpening });
+      const begun = await beginRollback(printingContext(agent), service, before, {
+        to,
+        on,
+        roles,
+        confirm: (text) => confirm(text, yes),
+      });
       const { answer } = begun;
       if (begun.meetsNewerData) {
         const { sayIfSchemaChanged } = await import("../data/restore_advice.ts");
-        await sayIfSchemaChanged(service, answer.again ?? answer.release, begun.leavesBackup);
+        await sayIfSchemaChanged(service, answer.again ?? answer.release);
       }
       const up = await showRelease(agent, answer, before.isKept, options);
       if (up === undefined) return;

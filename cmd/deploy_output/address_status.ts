@@ -1,19 +1,25 @@
-import { mapConcurrent, toCellError } from "../../lib/base/mod.ts";
+import { mapConcurrent, OutcomeError, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { askLooks } from "../../lib/deploy/look/mod.ts";
 import type { HttpSite, SiteAnswer, SiteVisit } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, findKept, ignoreOlderServer } from "../../lib/service/agent_client/mod.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
 /** A public gateway limits the rate of one client's requests. */
 const VISITS_AT_ONCE = 4;
+/** A gateway on another node answers 502 or 503 until it has heard of the new instances, which takes less than this. */
+const SETTLE_MS_MAX = 3 * SECOND;
 
 /** An address that a deploy has printed. */
 export interface Address extends Pick<SiteVisit, "host" | "path" | "listener"> {
   readonly url: string;
 }
 
-/** Requests each address of a site through the gateway on the node of `gateway`, and prints the status. */
+/**
+ * Requests each address of a site through the gateway on the node of `gateway`, and prints the status. Throws OutcomeError
+ * for a status from 500.
+ */
 export async function sayAddressStatus(
   agent: AgentClient,
   gateway: Pick<AgentClient, "visitSite">,
@@ -30,8 +36,12 @@ export async function sayAddressStatus(
   const visit = ({ host, path, listener }: Address): Promise<SiteAnswer | string | undefined> =>
     gateway.visitSite({ service, host, path, listener }).catch(ignoreOlderServer)
       .catch((error: unknown) => toCellError(error).message);
+  const isSettled = (answer: SiteAnswer | string | undefined): boolean =>
+    typeof answer !== "object" || ![502, 503].includes(answer.status);
+  const visitUntilSettled = (address: Address) =>
+    pollWithin(SETTLE_MS_MAX, () => visit(address), isSettled, { intervalMs: SETTLE_MS_MAX / 6 });
   const [answers, { looks }] = await Promise.all([
-    mapConcurrent(addresses, VISITS_AT_ONCE, visit),
+    mapConcurrent(addresses, VISITS_AT_ONCE, visitUntilSettled),
     askLooks(agent, [{ service, where: kept ? "cluster" : "node" }], performance.now()),
   ]);
   const port = looks.find((look) => look.port !== undefined)?.port;
@@ -40,8 +50,12 @@ export async function sayAddressStatus(
     const { url } = addresses[index]!;
     if (answer === undefined) continue;
     if (typeof answer === "string") warn([`GET ${url}: ${answer}`]);
-    else if (answer.status >= 500) warn([`GET ${url}: ${answer.status}${ofImage}. See: cell logs ${service}`]);
+    else if (answer.status >= 500) warn([`GET ${url}: ${answer.status}${ofImage}`]);
     else if (answer.status === 404 && allowFrom) say(`GET ${url}: 404, as for any visitor outside allow_from`);
     else say(`GET ${url}: ${answer.status}${answer.location ? ` to ${answer.location}` : ""}${ofImage}`);
+  }
+  if (answers.some((answer) => typeof answer === "object" && answer.status >= 500)) {
+    const advice = `See cell logs ${service}; cell rollback goes back`;
+    throw new OutcomeError(`${service} is deployed, but answers its visitors with an error. ${advice}`, EXIT.failed);
   }
 }

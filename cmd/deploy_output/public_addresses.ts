@@ -54,8 +54,8 @@ export async function sayPublicAddresses(
     const address = site && sayAddress(service, domain, site.path, nodes.first.status.gateway);
     if (address !== undefined) addresses.push(address);
   }
-  if (!isDetached) await sayAddressStatus(agent, nodes.first.agent, sites[0]!, addresses);
   sayPrivateNames(sites);
+  if (!isDetached) await sayAddressStatus(agent, nodes.first.agent, sites[0]!, addresses);
   return true;
 }
 

@@ -36,7 +36,7 @@ const QUERIES: readonly AgentMethod[] = [
 // deno-fmt-ignore
 const CHANGES = [
   "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
-  "remove", "setSecrets", "setWaitingApp", "attributeRelease", "retainSecrets",
+  "undoRelease", "remove", "setSecrets", "setWaitingApp", "attributeRelease", "retainSecrets",
 ] as const satisfies readonly AgentMethod[];
 
 /**

@@ -4,6 +4,7 @@ import type { KeptService, ServiceStatus } from "../../lib/service/agent_api/mod
 import { type AgentClient, connectToAgent, findKept, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import type { Condition } from "./condition.ts";
+import { assertKeptNotUndone, assertNotUndone } from "./undone_deploy.ts";
 
 const ANSWER_MS_MAX = 2 * SECOND;
 
@@ -16,7 +17,8 @@ export interface Readiness {
 
 /**
  * All wanted instances of a service run, no roll-out is under way, and one instance answers. The answer is needed
- * because the agent counts the instances of a dead node for a few more seconds.
+ * because the agent counts the instances of a dead node for a few more seconds. The check throws if the service's last
+ * deploy was undone.
  */
 export function upCondition(service: string): Condition {
   return {
@@ -35,9 +37,15 @@ async function readinessOf(service: string): Promise<Readiness | undefined> {
   try {
     await using agent = await connectToAgent();
     const kept = await findKept(agent, service);
-    if (kept !== null) return await withCrashes(keptReadiness(kept), agent, service, "cluster");
+    if (kept !== null) {
+      const readiness = await withCrashes(keptReadiness(kept), agent, service, "cluster");
+      if (readiness.obstacle === undefined) await assertKeptNotUndone(agent, kept);
+      return readiness;
+    }
     const deployed = (await agent.status()).services.find(({ name }) => name === service);
-    return deployed && await withCrashes(deployedReadiness(deployed), agent, service, "node");
+    const readiness = deployed && await withCrashes(deployedReadiness(deployed), agent, service, "node");
+    if (readiness !== undefined && readiness.obstacle === undefined) await assertNotUndone(agent, service);
+    return readiness;
   } catch (error) {
     if (isAbsent(error)) return undefined;
     throw error;

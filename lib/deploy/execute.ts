@@ -12,7 +12,7 @@ import {
   type Step,
 } from "./model/mod.ts";
 import { type Plan, releasesIn } from "./planner/mod.ts";
-import { decommissionRole, removeKept } from "./rollout/mod.ts";
+import { decommissionRole, removeKept, undoRelease } from "./rollout/mod.ts";
 import { applyRelease, provideStore } from "./targets/mod.ts";
 import { provideSecrets } from "./secrets/mod.ts";
 
@@ -35,7 +35,7 @@ type Failures = ReadonlyMap<string, string>;
 
 /**
  * Runs the steps of a plan in order, looks at the result, and yields what happens. Throws the error of a failed step, or
- * `UndoneDeploy` if a release of an application fails. No further step begins once the consumer has stopped.
+ * `UndoneDeploy` if a release of an application fails. A service that keeps crashing fails the deploy too. No further step begins once the consumer has stopped.
  */
 export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncGenerator<DeployEvent, void, void> {
   assert(!plan.options.dryRun, "the plan of a dry run is not executed");
@@ -43,13 +43,23 @@ export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncG
     const results = new HeldResults(emit, plan);
     const context = { ...caller, emit: results.emit };
     const { steps, app, lock } = plan;
+    // The look comes before an application's commit, because a committed deploy cannot be undone.
+    const lastWave = steps.findLastIndex(({ kind }) => kind === "release");
+    const lookIndex = lastWave < 0 ? steps.length - 1 : lastWave;
+    const released = releasesIn(steps).map(({ built }) => built.service);
+    let crashing: string[] = [];
     for (const [index, step] of steps.entries()) {
       await emit({ kind: "step-began", step });
       let failures: Failures | void;
       try {
         failures = await runStep(context, plan, step);
         if (failures?.size) await results.release();
-        else if (index === steps.length - 1) await endWithLook(context, plan, results);
+        else if (index === lookIndex) {
+          crashing = await look(context, plan, results);
+          failures = new Map(
+            crashing.filter((one) => released.includes(one)).map((one) => [one, `${one} keeps crashing`]),
+          );
+        }
       } catch (error) {
         await results.release();
         throw error;
@@ -58,13 +68,26 @@ export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncG
       }
       if (app && lock && failures?.size) throw await undo(context, app.name, lock, steps.slice(0, index + 1), failures);
     }
+    // An application gets here only with crashes of services that it has not changed. Its command reports those.
+    if (app === undefined && crashing.length > 0) throw await undoCrashing(context, plan.services[0]!);
   });
 }
 
-async function endWithLook(context: Context, plan: Plan, results: HeldResults): Promise<void> {
+/** Emits the findings of the look at the result, and returns the services that keep crashing. */
+async function look(context: Context, plan: Plan, results: HeldResults): Promise<string[]> {
   const findings = plan.options.detach ? [] : await lookAtDeploy(context, plan);
   await results.release(findings);
   for (const finding of findings) await context.emit({ kind: "finding", ...finding });
+  return [...new Set(findings.filter(({ code }) => code === "keeps-crashing").map(({ service }) => service!))];
+}
+
+/** Undoes the release of a single service that keeps crashing, and returns the error that ends the deploy. */
+async function undoCrashing(context: Context, release: PreviewedRelease): Promise<RolloutError> {
+  const { service } = release.built;
+  const outcomes = await undoRelease(context, release);
+  if (outcomes.length > 0) reportLastingMigration(context, release);
+  const stays = `it stays deployed. Deploy a repair, or remove it with cell rm ${service}`;
+  return new RolloutError(`${service} keeps crashing: ${outcomes.join("; ") || stays}`);
 }
 
 /** Returns the failed releases of an application's wave. Any other failure is thrown, and undoes nothing. */

@@ -125,6 +125,10 @@ export class FleetService implements Omit<FleetApi, "releases"> {
     return this.options.editor.rollback(service, to);
   }
 
+  undoRelease(service: string): Promise<KeepAnswer> {
+    return this.options.editor.rollback(service, undefined, { isExact: true });
+  }
+
   async move(service: string, from: string, to: string, leaveData: boolean): Promise<void> {
     const members = await this.options.members();
     // Look among the service's nodes first: gossip forgets a node that has left, but the service may still wait for it.

@@ -55,8 +55,8 @@ test.concurrent.each(TARGETS)("a service on the target %s is never opened in sil
       { key: "package" },
       { key: "sandbox", before: "own files", after: "none" },
       { key: "biology.max_replicas", before: null, after: "3" },
-      { key: "access.allow", before: '["teller"]', after: null },
       { key: "capsid.sandbox", before: null, after: "off" },
+      { key: "access.allow", before: '["teller"]', after: null },
       { key: "env.MODE", before: "(hidden)", after: "(hidden)" },
       { key: "env.URL", after: null },
     ]);

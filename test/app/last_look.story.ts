@@ -33,28 +33,27 @@ async function health(): Promise<{ exit: unknown; findings: Finding[] }> {
   return { exit, findings: JSON.parse(stdout).findings ?? [] };
 }
 
-test("a first deploy reports its crashing worker and the status of each address", async () => {
+test("a first deploy whose worker keeps crashing is undone", async () => {
   ann.write("shop/cell.toml", "[app]\n");
   ann.write("shop/web/index.ts", SITE);
   ann.write("shop/web/cell.toml", `[cell.http]\nhosts = ["shop.test"]\n${ON_BOB}`);
   writeJobs("sleep 2; echo no queue; exit 1");
-  const { stderr } = await ann.ok(["deploy", "./shop"]);
+  const { exit, stdout, stderr } = await ann.cell(["deploy", "./shop", "--json"]);
   expect(stderr).toContain("jobs is kept: release 1, and keeps crashing");
   expect(stderr).toMatch(
     /warning: jobs keeps crashing, \d times since the deploy began\. jobs@1 on bob: .*\n(.*\n)* {2}no queue/,
   );
-  expect(stderr).toContain("shop is deployed: 2 services changed, but jobs keeps crashing");
-  expect(stderr).toMatch(/^GET http:\/\/shop.test:\d+\/: 302 to \/login$/m);
-  expect(stderr).toMatch(/^warning: GET http:\/\/web.localhost:\d+\/: 500/m);
-  expect((await health()).exit).toBe(1);
+  expect(stderr).toContain("jobs failed, so the deploy was rolled back");
+  expect([exit, JSON.parse(stdout)]).toMatchObject([1, { findings: [{ code: "keeps-crashing", service: "jobs" }] }]);
 });
 
-test("a deploy that changes nothing reports it too, and one that repairs it does not", async () => {
-  expect(await ann.json(["deploy", "./shop", "--json"])).toMatchObject({
-    findings: [{ code: "keeps-crashing", service: "jobs" }],
-  });
+test("a deploy reports the status of each address, and fails for an error", async () => {
   writeJobs("exec sleep 600");
-  expect((await ann.ok(["deploy", "./shop", "--observe", "0"])).stderr).not.toContain("crash");
+  const { exit, stderr } = await ann.cell(["deploy", "./shop", "--observe", "0"]);
+  expect(stderr).not.toContain("crash");
+  expect(stderr).toMatch(/^GET http:\/\/shop.test:\d+\/: 302 to \/login$/m);
+  expect(stderr).toMatch(/^warning: GET http:\/\/web.localhost:\d+\/: 500/m);
+  expect(exit).toBe(1);
   await until(async () => (await health()).exit === 0, "the cluster to be healthy");
 });
 
@@ -91,8 +90,8 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
 
   test("with a sidecar that keeps crashing is not healthy", async () => {
     await ann.ok(["rm", "notes"]);
-    expect(await deploy('volumes = ["/srv/notes"]\nsidecars.mail = ["sh", "-c", "sleep 2; exit 3"]'))
-      .toMatch(/notes's sidecar mail keeps crashing.*exited with code 3/);
+    await expect(deploy('volumes = ["/srv/notes"]\nsidecars.mail = ["sh", "-c", "sleep 2; exit 3"]'))
+      .rejects.toThrow(/notes's sidecar mail keeps crashing.*exited with code 3/);
     expect(await health()).toMatchObject({ exit: 1, findings: [{ code: "keeps-crashing", service: "notes" }] });
   });
 });

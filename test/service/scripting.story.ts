@@ -76,7 +76,10 @@ test("cell wait does not take the time between two crashes for up", async () => 
   await using node = new ClusterNode("ann");
   await node.up();
   node.write("flaky/cell.toml", '[cell]\ncommand = ["sh", "-c", "sleep 2; exit 1"]\n');
-  expect((await node.ok(["deploy", "flaky"])).stderr).toContain("keeps crashing");
+  expect(await node.cell(["deploy", "flaky"])).toMatchObject({
+    exit: 1,
+    stderr: expect.stringContaining("keeps crashing"),
+  });
   expect((await node.cell(["wait", "up", "flaky", "--timeout", "3s"])).exit).toBe(4);
 }, MINUTE);
 

@@ -6,7 +6,7 @@ import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } 
 import { publicPortsOf } from "../../../lib/package/mod.ts";
 import type { DeployContext, DeployFinding, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectFleet } from "../../../lib/service/agent_client/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { EXIT } from "../../command/exit_code.ts";
 import { sayPortAddresses } from "../../deploy_output/port_addresses.ts";
@@ -27,7 +27,7 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   const context = deployContext(program, agent);
   await using planned = await plan(context, { scope }, flags);
   const app = planned.app!;
-  let findings: readonly DeployFinding[] = [];
+  const findings: DeployFinding[] = [];
   const printResult = async (failures: ReadonlyMap<string, string> = new Map()): Promise<void> =>
     flags.json &&
     await printJson({
@@ -41,7 +41,7 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   const onInterrupt =
     `${app.name} is deployed only in part, and roll-outs that have begun go on. Deploy it again, or undo it with: ${rollback}`;
   try {
-    findings = await showExecution(context, planned, onInterrupt);
+    await showExecution(context, planned, onInterrupt, findings);
   } catch (error) {
     if (!(error instanceof UndoneDeploy)) throw error;
     for (const message of error.stuck.values()) say(message);
@@ -55,26 +55,38 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   // delay another deploy.
   await planned[Symbol.asyncDispose]();
   await printResult();
-  say(outcomeText(app, flags) + crashingText(findings));
+  const crashes = crashingText(findings);
+  if (crashes !== "") throw new OutcomeError(outcomeText(app, flags) + crashes, EXIT.failed);
+  say(outcomeText(app, flags));
   const releases = releasesIn(planned.steps);
   for (const { built } of releases) sayNextRuns(built.service, built.events);
-  // A change of any service can break a site that itself is unchanged.
-  if (releases.length > 0) {
-    for (const { built } of planned.services) await saySiteAddresses(agent, built.service, false);
-  }
   for (const { built } of planned.services) await sayPortAddresses(built.service, publicPortsOf(built.config));
+  // A change of any service can break a site that itself is unchanged.
+  if (releases.length > 0) await saySitesOfApp(agent, planned);
+}
+
+/** Prints the addresses of all sites, also after one has failed. Throws OutcomeError for those that have. */
+async function saySitesOfApp(agent: AgentClient, { services }: Plan): Promise<void> {
+  const failures: string[] = [];
+  for (const { built } of services) {
+    await saySiteAddresses(agent, built.service, false).catch((error: unknown) => {
+      if (!(error instanceof OutcomeError)) throw error;
+      failures.push(error.message);
+    });
+  }
+  if (failures.length > 0) throw new OutcomeError(failures.join("\n"), EXIT.failed);
 }
 
 /**
- * Executes a plan, prints its events, and returns the findings of its last look. Ctrl-C during a roll-out prints
+ * Executes a plan, prints its events, and adds those of its last look to `findings`. Ctrl-C during a roll-out prints
  * `onInterrupt` before it ends the command.
  */
 async function showExecution(
   context: DeployContext,
   planned: Plan,
   onInterrupt: string,
-): Promise<readonly DeployFinding[]> {
-  const findings: DeployFinding[] = [];
+  findings: DeployFinding[],
+): Promise<void> {
   const interrupt = (): void => {
     say(onInterrupt);
     // Raise SIGINT again to end the process, unless another SIGINT listener will end the command, as under `--remote`.
@@ -88,7 +100,6 @@ async function showExecution(
     }
     await context.emit(event);
   }
-  return findings;
 }
 
 /** Returns the end of the summary line, if services keep crashing. */

@@ -4,10 +4,10 @@ import { readAppName } from "../../../lib/project/app/mod.ts";
 import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../command/exit_code.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";
+import { confirm } from "../../terminal/confirm.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { confirmDiscard } from "../confirm_discard.ts";
-import { openingQuestion } from "../confirm_opening.ts";
 
 /** `cell rollback` of an application's folder: undoes the last deploy that has changed something. A second run changes nothing. */
 export async function rollBackApp(
@@ -17,7 +17,7 @@ export async function rollBackApp(
   const app = scopedName(readAppName(path));
   await using agent = await connectFleet();
   const context = printingContext(agent);
-  await using planned = await planRollback(context, app, dryRun === true, openingQuestion(yes === true));
+  await using planned = await planRollback(context, app, dryRun === true, (text) => confirm(text, yes));
   const { changed, removed } = planned;
   const replaced = changed.flatMap(({ service, releaseBefore: to }) =>
     to === null ? [] : { service, to, where: "cluster" } as const

@@ -24,11 +24,13 @@ export function crashEntry(
   return { ...about, kind: "crash", text };
 }
 
-/** The entry for a release that has just failed its trial on this node. */
+/** The entry for a release that has just failed its trial or its `before_release` on this node. */
 export function undoneEntry(service: string, tried: StoredRelease, { reason, instance }: Failure): KnownEntry {
   const release = numberOf(tried);
   const why = instance ? explainExit(formatInstanceId({ service, ...instance }), reason, instance.ending) : reason;
-  const text = `release ${release} failed and was undone: ${why}`;
+  // A first release on one node has nothing to go back to, and stays deployed.
+  const isUndone = tried.role === "candidate" || tried.marks.kept !== undefined;
+  const text = `release ${release} failed${isUndone ? " and was undone" : ""}: ${why}`;
   return { at: new Date(), kind: "undone", service, release, text, ...tried.marks.kept && { key: undoneKey(release) } };
 }
 

@@ -55,6 +55,8 @@ export class HistoryRecorder implements HistoryApi {
   readonly #changed = new Set<string>();
   /** The entries of the latest requests, so that a deploy need not read the journal to name its author. */
   #changes: KnownEntry[] = [];
+  /** The failed release of each service after which an unchanged deploy was recorded. */
+  readonly #accepted = new Map<string, string>();
   #state: HistoryState | undefined;
   #stored: HistoryState | undefined;
   #lookTimer: Timer | undefined;
@@ -116,9 +118,14 @@ export class HistoryRecorder implements HistoryApi {
   }
 
   /** Records a request. Only the releases of a kept service are the same on all nodes, and so have a key. */
-  recordChange({ key, ...change }: Change): void {
+  recordChange({ key, isAcceptance, ...change }: Change): void {
     const { cluster, fleet } = this.options;
-    const isKept = fleet.plan(change.service) !== undefined;
+    const code = fleet.plan(change.service)?.code;
+    if (isAcceptance) {
+      if (code?.phase !== "undone" || this.#accepted.get(change.service) === code.id) return;
+      this.#accepted.set(change.service, code.id);
+    }
+    const isKept = code !== undefined;
     const entry: KnownEntry = { at: new Date(), node: cluster.name, ...change, ...isKept && key && { key } };
     this.#changes = [...this.#recentChanges(), { ...entry }];
     this.#journal.add([entry]);

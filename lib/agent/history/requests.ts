@@ -5,7 +5,11 @@ import type { Handler } from "../../rpc/mod.ts";
 import { releaseKey } from "./kept.ts";
 
 /** An entry about a request, before it has its time and its node. */
-export type Change = Omit<KnownEntry, "at"> & { readonly service: string };
+export type Change = Omit<KnownEntry, "at"> & {
+  readonly service: string;
+  /** Whether the request has changed nothing, and matters only as the first after a kept service's failed release. */
+  readonly isAcceptance?: true;
+};
 
 type AnswerOf<Result> = Result extends AsyncIterable<infer Item> ? Item : Awaited<Result>;
 
@@ -21,9 +25,12 @@ const DESCRIBERS: Describers = {
   deploy: deployed,
   deployCanary: deployed,
   deployScaled: deployed,
-  keep: deployed,
+  keep: (answer) => answer.action === "unchanged" ? [accepted(answer.service)] : deployed(answer),
+  finishAppDeploy: (_, _app, services) => services.map(accepted),
   install: (answers) => answers.flatMap(deployed),
   rollback: rolledBack,
+  undoRelease: (answer) =>
+    released("undone", answer, `the deploy kept crashing and was undone; release ${answer.again} runs again`),
   restoreAppMember: (answer, app, service) =>
     answer ? rolledBack(answer) : [{ kind: "rollback", service, text: `ended by a rollback of ${app}` }],
   setSecret: (answer, service, name, value) => secretsChanged(answer, service, [{ name, value }]),
@@ -70,6 +77,10 @@ export function recordingRequests(handlers: Record<string, Handler>, record: (ch
 
 function deployed(answer: DeployAnswer): Change[] {
   return released("deploy", answer, `release ${answer.release} deployed`);
+}
+
+function accepted(service: string): Change {
+  return { kind: "change", service, text: "deployed again with the code that runs", isAcceptance: true };
 }
 
 function rolledBack(answer: KeepAnswer): Change[] {

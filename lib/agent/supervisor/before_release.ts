@@ -23,13 +23,17 @@ export function beforeReleaseRunsOf(supervisor: Supervision): BeforeReleaseRuns 
       supervisor.apply([{ kind: "event", service, number: undefined, level, message }]),
     lacksImage: (release) => images.missingFor(release.package) !== undefined,
     setRunTimeout: (...timeout) => setRunTimeout({ bootMs, isWorking, treeCpuMs }, ...timeout),
-    settle(service, { number, role }, failure, restoreAt) {
+    settle(service, release, failure, restoreAt) {
+      const { number, role } = release;
       const isGivenUp = failure !== undefined && role === "candidate";
       if (isGivenUp) store.abort(service, number, failure.split("\n")[0]!);
       else if (failure !== undefined) store.mark(service, { beforeRelease: { failure } }, number);
       else store.mark(service, { beforeRelease: undefined, migrated: { restoreAtMs: restoreAt?.getTime() } }, number);
       supervisor.reload(service);
       if (isGivenUp) deployed.failed(service, new CellError("ABORTED", `${service}: ${failure}`));
+      if (failure !== undefined) {
+        supervisor.options.onAborted?.(service, release, { reason: failure.split("\n")[0]!, instance: undefined });
+      }
     },
   });
 }

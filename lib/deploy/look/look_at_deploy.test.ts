@@ -22,9 +22,10 @@ test("a new worker is watched until it crashes again, and is not called up", asy
     lookOf(0),
     lookOf(0, CRASH),
     lookOf(0, { ...CRASH, count: 2, isRepeating: true, isUndecided: false }),
+    lookOf(0, { ...CRASH, count: 3, isRepeating: true, isUndecided: false }),
   );
-  await cluster.deploy(cluster.service("jobs", "", NODE));
-  const text = "jobs keeps crashing, 2 times since the deploy began. jobs@1: exited with code 1\n  no queue\n" +
+  await expect(cluster.deploy(cluster.service("jobs", "", NODE))).rejects.toThrow("jobs keeps crashing: it stays");
+  const text = "jobs keeps crashing, 3 times since the deploy began. jobs@1: exited with code 1\n  no queue\n" +
     "Its log: cell logs jobs";
   expect(cluster.events.slice(-4)).toMatchObject([
     { kind: "up-on-node", isCrashing: true },
@@ -32,6 +33,21 @@ test("a new worker is watched until it crashes again, and is not called up", asy
     { kind: "finding", code: "keeps-crashing", text },
     { kind: "step-ended" },
   ]);
+});
+
+test("a worker that recovers after two crashes does not fail the deploy", async () => {
+  await using cluster = new FakeCluster();
+  const twice = { ...CRASH, count: 2, isUndecided: false };
+  cluster.looks.push(lookOf(0, { ...twice, isRepeating: true }), lookOf(5000, twice));
+  await cluster.deploy(cluster.service("jobs", "", NODE));
+});
+
+test("an application whose new release keeps crashing is undone", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app({ jobs: "" }));
+  cluster.looks.push(lookOf(0, { ...CRASH, count: 0, isRepeating: true, isUndecided: false }));
+  await expect(cluster.deploy(cluster.app({ jobs: "" }, 2))).rejects.toThrow("the deploy was rolled back");
+  expect(cluster.changes.slice(-2)).toEqual(["restore jobs", "cancel jobs"]);
 });
 
 test.each([["[cell.tcp]", {}], ["", { observe: 0 }]])(

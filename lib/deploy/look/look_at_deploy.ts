@@ -1,5 +1,6 @@
 import { MS, nameList, pollWithin, SECOND } from "../../base/mod.ts";
 import { programSettings } from "../../package/mod.ts";
+import type { CrashReport } from "../../service/agent_api/mod.ts";
 import { programEvents } from "../../service/proxy_protocol/mod.ts";
 import {
   type Context,
@@ -46,9 +47,13 @@ export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<
   // A worker that has had its trial, or has run before, is older than `watchMs`.
   const workers = services.filter(hasWorker).map(({ built }) => built.service);
   const watchMs = Math.min(options.observe ?? WATCH_MS, WATCH_MS);
-  const isOpen = ({ service, crashes, upMs }: NodeLook): boolean =>
+  // A program that has crashed twice while its database started may run well now, so only a further crash counts.
+  const firstCounts = new Map<string, number>();
+  const mayRecover = (node: string | undefined, { instance, sidecar, count, isRepeating }: CrashReport): boolean =>
+    isRepeating && count > 0 && count === firstCounts.getOrInsert([node, instance, sidecar].join(), count);
+  const isOpen = ({ service, node, crashes, upMs }: NodeLook): boolean =>
     crashes.length > 0
-      ? crashes.some(({ isUndecided }) => isUndecided)
+      ? crashes.some((crash) => crash.isUndecided || mayRecover(node, crash))
       : workers.includes(service) && upMs !== null && upMs < watchMs;
   using progress = new TaskProgress(context);
   const { looks, failure } = await pollWithin(

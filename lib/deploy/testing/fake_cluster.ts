@@ -150,6 +150,7 @@ export class FakeCluster implements AsyncDisposable {
         changes: this.rollbackChanges.get(service) ?? [],
       }),
       rollback: async (service: string) => this.#run("roll back", service, this.#before.get(service)),
+      undoRelease: async (service: string) => this.#run("undo", service, this.#before.get(service) ?? "earlier"),
       secrets: async (service: string) =>
         [...this.secrets].map((one) => one.split(" ")).flatMap(([owner, name]) => owner === service ? [{ name }] : []),
       waitingApp: async (service: string) => this.waitingApps.get(service) ?? null,

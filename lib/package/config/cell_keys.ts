@@ -174,7 +174,7 @@ export const CELL_KEYS = {
       option: "deploy --env <name=value>",
       flag: {
         short: "-e",
-        help: "set a variable; replaces all earlier ones; repeatable",
+        help: "set a variable, and keep the others; repeatable",
         // Only collect the `--env` arguments here. The deploy parses them later, together with `--env-file`.
         parse: (text, before: string[] = []) => [...before, text],
       },

@@ -303,6 +303,11 @@ export interface FleetApi {
    * deployed on this node alone. Of the present and the earlier protections it keeps the stricter. Throws NOT_FOUND.
    */
   rollback(service: string, to?: number): Promise<KeepAnswer>; // @remote
+  /**
+   * Brings back exactly the release before the newest one, for a deploy that has found it crashing after its trial.
+   * Throws ABORTED unless the newest release has the package `sha256`, and like `rollback`.
+   */
+  undoRelease(service: string, sha256: string): Promise<KeepAnswer>; // @remote
   /** Gives the replicas of one node to another. Throws FAILED_PRECONDITION where data would stay behind, or `to` does not fit. */
   move(service: string, from: string, to: string, leaveData: boolean): Promise<void>; // @remote
   /**

@@ -21,6 +21,7 @@ const TRANSFERS_PACKAGES: readonly (keyof AgentMethods)[] = [
   "keep",
   "previewKeep",
   "rollback",
+  "undoRelease",
   "previewRollback",
   "restoreAppMember",
   "serviceImports",

@@ -1,16 +1,17 @@
 import type { FleetApi, KeepAnswer, KeptRelease } from "../../../service/agent_api/mod.ts";
+import { CellError } from "../../../base/mod.ts";
 import type { Fleet } from "../../../fleet/mod.ts";
 import { historyOf, type LocalServices, rollBack } from "../../services/mod.ts";
 import { deployedByHand } from "./takeover.ts";
 
-/** Handles `releases` and `rollback` for services that are not kept, and forwards other rollbacks to the cluster. */
-export class RollbackService implements Pick<FleetApi, "releases" | "rollback"> {
-  readonly overrides = ["rollback"];
+/** Handles `releases`, `rollback` and `undoRelease` for services that are not kept, and forwards other rollbacks to the cluster. */
+export class RollbackService implements Pick<FleetApi, "releases" | "rollback" | "undoRelease"> {
+  readonly overrides = ["rollback", "undoRelease"];
 
   constructor(
     private readonly local: LocalServices,
     private readonly fleet: Fleet,
-    private readonly cluster: Pick<FleetApi, "rollback">,
+    private readonly cluster: Pick<FleetApi, "rollback" | "undoRelease">,
   ) {}
 
   async releases(service: string): Promise<KeptRelease[]> {
@@ -28,5 +29,14 @@ export class RollbackService implements Pick<FleetApi, "releases" | "rollback"> 
   async rollback(service: string, to?: number): Promise<KeepAnswer> {
     const isByHand = await deployedByHand(this.local, this.fleet, service) !== undefined;
     return await (isByHand ? rollBack(this.local, service, to) : this.cluster.rollback(service, to));
+  }
+
+  async undoRelease(service: string, sha256: string): Promise<KeepAnswer> {
+    const stored = await deployedByHand(this.local, this.fleet, service);
+    const newest = stored?.releases.at(-1) ?? this.fleet.current(service);
+    if (newest?.package !== sha256) {
+      throw new CellError("ABORTED", `undoing the deploy of ${service}: another release has taken its place`);
+    }
+    return await (stored ? rollBack(this.local, service, undefined, true) : this.cluster.undoRelease(service, sha256));
   }
 }
