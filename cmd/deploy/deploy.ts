@@ -70,6 +70,9 @@ export function command(program: Program): AnyCommand {
       const options: DeployFlags = withRoleVariables(given, path, roles);
       assertKeepable(options);
       const release = { mode: "deploy", source: deploySource(path, roles), name } as const;
+      if (typeof release.source !== "string" && options.unsetEnv !== undefined) {
+        throw new UsageError(`--unset-env: the options of a deploy replace all earlier ones of ${path}. Leave it out`);
+      }
       const remote = remoteSession();
       // Under `--remote`, deploy a role that has an `admit` hook by running the command on the server. The steps before
       // and after its deploy read the node's home directory.

@@ -24,6 +24,7 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command, 
   command.option("-i, --instances <count>", "the number of instances (default: as before, else 1)", parseInstances);
   addKeyOptions(command, CELL_KEYS.service)
     .option("--env-file <file>", "like --env: NAME=VALUE lines of a file; repeatable; --env wins", collect)
+    .option("--unset-env <name>", "remove a variable of an earlier --env; repeatable", collect)
     .option("--parallel", "keep the old species running beside the new one")
     .option("--force", forceHelp)
     .option("--yes", "do not ask before it opens or discards something")

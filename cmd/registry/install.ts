@@ -28,8 +28,9 @@ export function installCommand(): AnyCommand {
     .argument("[service]", "NAME, AUTHOR/NAME or KEY/NAME", parsePublishedName)
     .option("--as <name>", "its name on this node", parseServiceName)
     .addOption(mirrorOption("one more git repository to ask"))
-    .option("-e, --env <name=value>", "set a variable; replaces all earlier ones; repeatable", collect)
+    .option("-e, --env <name=value>", "set a variable, and keep the others; repeatable", collect)
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
+    .option("--unset-env <name>", "remove a variable; repeatable", collect)
     .option("--host <name>", "a host name for its [cell.http], instead of those before; repeatable", collect)
     .option("--no-host", "take its host names away")
     .option("--port <number>", "open this port of its [cell.ports], instead of those before; repeatable", collect)
@@ -73,6 +74,7 @@ export function installCommand(): AnyCommand {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
         env: environmentOf(given),
+        unsetEnv: given.unsetEnv,
         hosts: given.host === false ? [] : given.host && parseHosts(given.host, "--host"),
         ports,
         node: on,

@@ -58,6 +58,14 @@ export interface LeasePort extends FleetLeases {
 export interface DeployPort {
   /** Validates a cluster-wide deploy like a single-node one. Returns the package's species, the hash of its API. */
   inspect(request: KeepRequest): Promise<string>;
+  /**
+   * Returns all variables of a request's release, or undefined if they stay, and lines for the user. `tried` is the
+   * release that it continues; without one, it continues the deployment that it takes over.
+   */
+  variablesOf(
+    request: KeepRequest,
+    tried: Release | undefined,
+  ): Promise<{ readonly env: KeepRequest["env"]; readonly warnings: readonly string[] }>;
   /** The conditions that a node has to meet to run a release, with `env` in place of its variables. Fetches the package. */
   conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]>;
   /**

@@ -42,6 +42,13 @@ export interface EditorOptions {
   readonly leases: LeasePort;
 }
 
+interface CheckedRequest {
+  readonly size: Sizing | undefined;
+  readonly sizing: Sizing;
+  readonly tried: Release | undefined;
+  readonly variables: Awaited<ReturnType<DeployPort["variablesOf"]>>;
+}
+
 /**
  * Applies the changes that commands request, one at a time per service. Each change is validated, its package is copied
  * to other nodes, and its records are on disk before the caller or any other node sees it.
@@ -52,23 +59,26 @@ export class DesiredStateEditor {
   constructor(private readonly options: EditorOptions) {}
 
   /** See `FleetApi.keep`. */
-  async keep(request: KeepRequest): Promise<KeepAnswer> {
-    const { service, package: sha256 } = request;
+  async keep(asked: KeepRequest): Promise<KeepAnswer> {
+    const { service, package: sha256 } = asked;
     const { fleet, deploys, artifacts } = this.options;
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
-    const species = await deploys.inspect(request);
+    const species = await deploys.inspect(asked);
     const check = await deploys.ruleCheck(service, sha256);
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
+      const tried = changes.tried(service, sha256);
+      const { env: merged } = await deploys.variablesOf(asked, tried);
+      const request = { ...asked, ...merged && { env: merged } };
       const { current, sizing, sizingNow, canary } = await this.#checked(session, request, species, check);
+      // The variables come from `tried`, and would undo those of a release that has arrived meanwhile.
+      if (changes.tried(service, sha256)?.id !== tried?.id) throw changedMeanwhile(service);
       const wasCopied = fleet.plan(service)?.size.hasCopies === true;
       if (sizing.hasCopies && !wasCopied) await this.options.leases.assertPossible(service);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
-      const continued = current === undefined
-        ? inheritedSettings(session, deploys, request)
-        : changes.tried(service, sha256)!.settings;
+      const continued = current === undefined ? inheritedSettings(session, deploys, request) : tried!.settings;
       const release = { service, package: sha256, settings: continued, where: sizing.where };
       const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env, current });
       warnings.push(...ofArtifacts);
@@ -103,19 +113,18 @@ export class DesiredStateEditor {
 
   /**
    * Validates a deploy request like `keep`, without applying it. Returns the service's settings before (`size`) and
-   * after (`sizing`), and the release whose variables are inherited.
+   * after (`sizing`), the release whose variables are inherited, and the new `variables`.
    */
-  async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing; tried: Release | undefined }> {
+  async check(request: KeepRequest): Promise<CheckedRequest> {
     const { service } = request;
     const species = await this.options.deploys.inspect(request);
     const check = await this.options.deploys.ruleCheck(service, request.package);
     return await this.#serialized(service, async (session) => {
-      const { sizing } = await this.#checked(session, request, species, check);
-      return {
-        size: session.changes.current(service)?.size,
-        sizing,
-        tried: session.changes.tried(service, request.package),
-      };
+      const tried = session.changes.tried(service, request.package);
+      const variables = await this.options.deploys.variablesOf(request, tried);
+      const { env } = variables;
+      const { sizing } = await this.#checked(session, { ...request, ...env && { env } }, species, check);
+      return { size: session.changes.current(service)?.size, sizing, tried, variables };
     });
   }
 
@@ -448,15 +457,13 @@ export class DesiredStateEditor {
    */
   #assertStill(session: FleetSession, service: string, current: Release | undefined): void {
     const isSame = session.changes.current(service)?.releases[0]?.id === current?.id;
-    if (isSame && session === this.options.fleet.session) return;
-    throw new CellError(
-      "ABORTED",
-      `changing ${service}: it was changed elsewhere meanwhile. Nothing was done; try again`,
-      {
-        retryable: true,
-      },
-    );
+    if (!isSame || session !== this.options.fleet.session) throw changedMeanwhile(service);
   }
+}
+
+function changedMeanwhile(service: string): CellError {
+  const message = `changing ${service}: it was changed elsewhere meanwhile. Nothing was done; try again`;
+  return new CellError("ABORTED", message, { retryable: true });
 }
 
 /** Returns `where` with the previous package's conditions replaced by `ofPackage`. The user's conditions stay. */

@@ -35,6 +35,7 @@ import { programEvents, programSchema, withProxyMethods } from "../service/proxy
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { findSidecarImages, type FoundSidecar, sidecarWarnings, withSidecarVolumes } from "./sidecar_images.ts";
 import { sourceFolder } from "./source_folder.ts";
+import { lineFingerprints } from "./environment/mod.ts";
 import { withErrorPage } from "./error_page.ts";
 import { type DeployedImports, differOnlyInUnused } from "./unchanged_imports.ts";
 
@@ -142,7 +143,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     services: code.services,
     isPublished: options.isPublished,
   });
-  const stored = await store(name, options, config, schema, withErrorPage(code, { ...entry, config }), {
+  const stored = await store(name, options, { config, hasConfig }, schema, withErrorPage(code, { ...entry, config }), {
     entry: basename(file),
     defaultClass,
     origins,
@@ -187,23 +188,33 @@ function programNotes(file: string, config: ServiceConfig): string[] {
 }
 
 /** Builds the package of a foreign program or a site. Its only methods come from `[cell.http]` or `[cell.tcp]`. */
-async function buildFolder(source: ServiceIdentity, options: BuildOptions): Promise<BuiltPackage> {
+async function buildFolder(
+  source: ServiceIdentity & { hasConfig: boolean },
+  options: BuildOptions,
+): Promise<BuiltPackage> {
   const { name, folder } = source;
   const { code, config, image, sidecars = [] } = await packProgram(source, options);
   const settings = programSettings(config);
   const schema = programSchema(name, settings);
   const events = programEvents(settings);
-  const stored = await store(name, options, config, schema, withErrorPage(code, source), {
-    entry: settings.image?.reference ?? settings.command?.[0] ?? "",
-    ...image && { image: image.pinned },
-    ...sidecars.length > 0 &&
-      { sidecarImages: Object.fromEntries(sidecars.map(({ sidecar, pinned }) => [sidecar, pinned])) },
-    defaultClass: false,
-    origins: {},
-    remoteImports: {},
-    imports: {},
-    ...events && { events },
-  });
+  const stored = await store(
+    name,
+    options,
+    { config, hasConfig: source.hasConfig },
+    schema,
+    withErrorPage(code, source),
+    {
+      entry: settings.image?.reference ?? settings.command?.[0] ?? "",
+      ...image && { image: image.pinned },
+      ...sidecars.length > 0 &&
+        { sidecarImages: Object.fromEntries(sidecars.map(({ sidecar, pinned }) => [sidecar, pinned])) },
+      defaultClass: false,
+      origins: {},
+      remoteImports: {},
+      imports: {},
+      ...events && { events },
+    },
+  );
   const warnings = [...code.warnings, ...checkoutWarnings(code), ...commandWarnings(config)];
   const { notes } = code;
   return {
@@ -248,7 +259,7 @@ async function packProgram(
 async function store(
   service: string,
   { stage, app, deployedPackageOf, deployedImportsOf }: BuildOptions,
-  config: ServiceConfig,
+  { config, hasConfig }: Pick<BuiltPackage, "config" | "hasConfig">,
   schema: Schema,
   code: PackedCode,
   ofEntry: Pick<
@@ -285,6 +296,7 @@ async function store(
     ...(isExclusive && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(deployedPackageOf && hasTemplates && { hasTemplates }),
+    ...(deployedPackageOf && hasConfig && { variables: lineFingerprints(config.env) }),
     ...(generatedSecrets.length > 0 && { generatedSecrets }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };

@@ -41,6 +41,7 @@ test.concurrent.each(TARGETS)("a service on the target %s is never opened in sil
     "3",
     "--json",
   ];
+  opening.push("--unset-env", "URL");
   const dry = await machine.ok([...opening, "--dry-run"]);
   expect(await machine.cell(opening)).toMatchObject({ exit: 2, stderr: expect.stringContaining("add --yes") });
   expect(await isOpen()).toBe(false);
@@ -67,6 +68,22 @@ test.concurrent.each(TARGETS)("a service on the target %s is never opened in sil
   expect((await machine.ok(["rollback", name])).stderr).toContain("keeps its present access list and sandbox");
   expect(await isOpen()).toBe(false);
 });
+
+test.concurrent.each(TARGETS)(
+  "variables of options stay on the target %s, and a deleted line goes",
+  async (target, flags) => {
+    const name = `variables-${target}`;
+    const code = 'export const all = (): string => ["A", "B", "C"].map((name) => process.env[name] ?? "-").join("");';
+    const after = async (config: string, ...options: string[]): Promise<string> => {
+      await machine.ok([...deployOf(name, code, config), ...flags, ...options]);
+      return await machine.json<string>(["call", name, "all", "--json"]);
+    };
+    expect(await after('[cell.env]\nA = "a"', "-e", "A=1", "-e", "B=2")).toBe("12-");
+    expect(await after('[cell.env]\nA = "a"', "-e", "C=3")).toBe("123");
+    expect(await after('[cell.env]\nA = "a"', "-e", "A=a", "--unset-env", "B")).toBe("a-3");
+    expect(await after("")).toBe("--3");
+  },
+);
 
 test.concurrent("a dry run deploys nothing, and fails where the deploy would be refused", async () => {
   const first = deployOf("dry", source(1));

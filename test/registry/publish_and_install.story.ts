@@ -19,7 +19,8 @@ test.skipIf(lacksTools("git"))("a node installs a published service once it trus
   expect((await reader.ok([...install!, "--dry-run"])).stderr).toContain("for the first time");
   expect((await reader.status()).services).toEqual([]);
   await reader.ok(["registry", "install", "ledger", "-e", "KEY=1"]);
-  expect((await reader.ok(["registry", "install", "ledger", "-e", "OTHER=1"])).stderr).toContain(
+  expect((await reader.ok(["registry", "install", "ledger", "-e", "OTHER=1"])).stderr).not.toContain("KEY");
+  expect((await reader.ok(["registry", "install", "ledger", "--unset-env", "KEY"])).stderr).toContain(
     "loses variables: KEY",
   );
   expect(await reader.call<number>("ledger", "balance")).toBe(40);

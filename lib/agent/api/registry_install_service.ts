@@ -179,7 +179,7 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
   }
 
   #releaseOf(request: InstallRequest): ReleaseRequest {
-    const { name, package: sha256, origin, parallel, env } = request;
+    const { name, package: sha256, origin, parallel, env, unsetEnv } = request;
     const { deployed, core } = this.options.local.supervisor;
     const isAsleep = core.instancesOf(name).every(({ pid }) => pid === undefined);
     const settings = { ...deployed.get(name) === undefined && { replicas: 0, minReplicas: 0 }, ...env && { env } };
@@ -190,6 +190,7 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     return {
       ...release,
       ...settings,
+      ...unsetEnv && { unsetEnv },
       origin: { ...origin, ...hosts && { hosts: parseHosts(hosts, "its hosts") }, ...ports.length > 0 && { ports } },
       isUntried: isAsleep || parallel,
     };

@@ -22,7 +22,7 @@ export type ComparedManifest =
   & Partial<
     Pick<
       ReturnType<typeof packageManifest>,
-      "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image" | "sidecarImages"
+      "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image" | "sidecarImages" | "variables"
     >
   >
   & { readonly writable?: string[] };
@@ -51,7 +51,7 @@ export interface PreviewNotes {
 export function comparedManifest(sha256: string): ComparedManifest | undefined {
   const manifest = orElse(() => packageManifest(sha256), undefined);
   if (manifest === undefined) return undefined;
-  const { isPublic, settings, allow, routing, capsid, image, sidecarImages, tree } = manifest;
+  const { isPublic, settings, allow, routing, capsid, image, sidecarImages, variables, tree } = manifest;
   return {
     ...isPublic && { isPublic },
     ...settings && { settings },
@@ -60,6 +60,7 @@ export function comparedManifest(sha256: string): ComparedManifest | undefined {
     ...capsid && { capsid },
     ...image && { image },
     ...sidecarImages && { sidecarImages },
+    ...variables && { variables },
     ...tree?.declared && { writable: tree.declared.toSorted() },
   };
 }

@@ -82,12 +82,8 @@ export async function planDeploy(
   // A package that was installed from a registry keeps its `origin`, even if a request without an origin deploys it
   // again.
   const origin = request.origin ?? existing?.releases.find((one) => one.package === code.sha256)?.marks.origin;
-  // Do not inherit variables from a different package that is still on trial. The exception is a rollback or a change
-  // of secrets (`marks.again`), whose variables have already passed a trial.
-  const isUntried = previous?.role === "candidate" && previous.package !== code.sha256 &&
-    previous.marks.again === undefined;
   const active = existing?.releases.filter(({ role }) => role === "active") ?? [];
-  const tried = isUntried ? previousOf(active, code) : previous;
+  const tried = triedOf(existing?.releases ?? [], code);
   const env = request.env ?? tried?.env ?? {};
   const sealed = sealedAfter === undefined ? tried?.marks.sealed : await sealedAfter(tried?.marks.sealed);
   const marks = { origin, sealed, predatesSandbox: code.hasCapsid ? undefined : previous?.marks.predatesSandbox };
@@ -125,6 +121,16 @@ export function assertCanaryRequest(
     ? 'it has swap = "after", so it never runs beside the release before'
     : undefined;
   if (why !== undefined) throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: ${why}`);
+}
+
+/** Returns the release whose variables a new one inherits. See `DeployPlan.tried`. */
+export function triedOf(releases: readonly StoredRelease[], code: Code): StoredRelease | undefined {
+  const previous = previousOf(releases, code);
+  // Do not inherit variables from a different package that is still on trial. The exception is a rollback or a change
+  // of secrets (`marks.again`), whose variables have already passed a trial.
+  const isUntried = previous?.role === "candidate" && previous.package !== code.sha256 &&
+    previous.marks.again === undefined;
+  return isUntried ? previousOf(releases.filter(({ role }) => role === "active"), code) : previous;
 }
 
 /** Returns the release that a new one succeeds: the release of the same species, or else the newest. */

@@ -27,11 +27,12 @@ import {
 import { whyUnloadable } from "../../host/sys/mod.ts";
 import { localAgent } from "../../service/network/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
-import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
-import { previewOf } from "./deploy_changes.ts";
+import { type Code, type DeployPlan, planDeploy, type ReleaseRequest, triedOf } from "./deploy_plan.ts";
+import { comparedManifest, previewOf } from "./deploy_changes.ts";
 import { forcedOverlapWarnings } from "./forced_overlap.ts";
 import { idleSettingWarnings } from "./idle_settings.ts";
 import type { LocalServices } from "./local_services.ts";
+import { type RequestVariables, variablesOfRequest } from "./request_variables.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 import { isLent, type StateStore, type StoredRelease, type StoredService } from "../state/mod.ts";
@@ -78,7 +79,8 @@ export async function deploy(
   const { service } = request;
   const { store, supervisor } = local;
   await waitForSecretsTrial(supervisor, service);
-  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, local);
+  const { env } = await variablesFor(request, code, local);
+  const { before, plan, sandboxWarnings } = await checkedPlan({ ...request, ...env && { env } }, code, local);
   const release = storePlan(store, request, code, plan, before);
   if (before === undefined && plan.marks.sealed !== undefined) local.sealed.endWaiting(service);
   // Reload even if nothing has changed, to clear the failure of the previous deploy.
@@ -101,16 +103,32 @@ export async function previewDeploy(
   code: Code,
   local: LocalServices,
 ): Promise<DeployPreview> {
-  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, local);
+  const { env: merged, warnings } = await variablesFor(request, code, local);
+  const { before, plan, sandboxWarnings } = await checkedPlan(
+    { ...request, ...merged && { env: merged } },
+    code,
+    local,
+  );
   const { service } = request;
   const variablesOf = (release?: StoredRelease) => release && local.sealed.variablesOf(service, release);
   const [env = {}, untried = {}] = await Promise.all([variablesOf(plan.tried), variablesOf(plan.previous)]);
   const previous = before && plan.previous && { ...plan.previous, env, settings: before };
-  const preview = previewOf(service, previous, { ...plan, env: request.env ?? env, package: code.sha256 }, {
+  const preview = previewOf(service, previous, { ...plan, env: merged ?? env, package: code.sha256 }, {
     secrets: await local.sealed.secretNames(service, plan.marks.sealed),
     dropsUntried: request.env === undefined && !Bun.deepEquals(env, untried),
   });
-  return { ...preview, sandboxWarnings: [...sandboxWarnings], isSwap: plan.action === "swapping" };
+  return {
+    ...preview,
+    warnings: [...preview.warnings ?? [], ...warnings],
+    sandboxWarnings: [...sandboxWarnings],
+    isSwap: plan.action === "swapping",
+  };
+}
+
+async function variablesFor(request: ReleaseRequest, code: Code, local: LocalServices): Promise<RequestVariables> {
+  const tried = triedOf(local.supervisor.deployed.get(request.service)?.releases ?? [], code);
+  const env = tried === undefined ? {} : await local.sealed.variablesOf(request.service, tried);
+  return variablesOfRequest(request, { env, lines: tried && comparedManifest(tried.package)?.variables });
 }
 
 async function checkedPlan(

@@ -16,6 +16,7 @@ export { LocalServices } from "./local_services.ts";
 export type { ClusterSites } from "./local_sites.ts";
 export { type ProtectedPackage, protectedPackage } from "./protected_package.ts";
 export { changeSecrets, earlierRelease, historyOf, protectedRelease, rollBack } from "./repeat_release.ts";
+export { type RequestVariables, UNREADABLE_NAME, variablesOfRequest } from "./request_variables.ts";
 export type { SealedPort, SecretValues } from "./sealed_port.ts";
 export { hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 export { waitForSecretsTrial } from "./trial_wait.ts";

@@ -70,7 +70,7 @@ function reportChangesOf(
     preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
   );
   const why = role === undefined
-    ? "--env, --env-file and [cell.env] together replace all earlier variables"
+    ? "A deploy removes the deleted lines of [cell.env], and those that --unset-env names"
     : "The options and variables of a deploy replace all earlier ones";
   const ofRunning = answers.flatMap(({ preview }) =>
     preview?.isNew === false ? lostProtections(service, preview.changes) : []
@@ -79,6 +79,10 @@ function reportChangesOf(
   if (hasUnknown(named)) report(context, "guards-unknown", service, unknownGuardsWarning(service));
   else report(context, "volume-dropped", service, droppedVolumeWarnings(service, named));
   report(context, "settings-lost", service, warningsOf(service, named, why));
+  if (changes.some(({ key }) => key === `${VARIABLE_PREFIX}*`)) {
+    const text = `to keep the other variables of ${service}, deploy it from a node that runs it`;
+    report(context, "variables-unreadable", service, text);
+  }
   report(context, "preview-warning", service, new Set(ofAgents));
   if (isDryRun) report(context, "sandbox-weak", service, ofSandboxes);
 }

@@ -1,5 +1,4 @@
 /** Compares a service's new `cell.toml` with the variables and secrets that it has on the nodes. */
-import { nameList } from "../../base/mod.ts";
 import type { ServiceConfig } from "../../package/mod.ts";
 import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
 import { VARIABLE_PREFIX } from "./change_summary.ts";
@@ -36,19 +35,11 @@ export async function nodeVariableWarnings(
   ]);
   const secrets = [...(await agent.secrets(service)).map(({ name }) => name), ...byHand.flatMap((one) => one.secrets)];
   if (kept === null && secrets.length === 0 && !byHand.some(({ isDeployed }) => isDeployed)) return undefined;
-  const isUnreadable = variables.delete("*");
-  const dropped = [...variables].filter((name) => !(name in { ...config.env })).sort();
   const hidden = added.filter((name) => secrets.includes(name));
   const isDatabaseNew = await findKept(agent, database) === null;
   const replaced = added.filter((name) => isDatabaseNew && variables.has(name) && !hidden.includes(name));
   const where = config.cluster?.where === undefined ? kept?.where ?? [] : [];
   return [
-    isUnreadable && `this node cannot read the variables of ${service}. The next deploy drops those that ${file} lacks`,
-    dropped.length > 0 &&
-    `the next deploy drops the variables ${
-        nameList(dropped)
-      } of ${service}. To keep them, write them below [cell.env] ` +
-      `in ${file}, or make them secrets: cell secret set ${service} NAME`,
     where.length > 0 &&
     `the next deploy drops --where ${
       where.join(",")

@@ -11,6 +11,7 @@ export const FINDING_LEVELS = {
   "build-note": "detail",
   "build-warning": "warning",
   "config-ignored": "warning",
+  "parent-config-ignored": "question",
   "env-file-unread": "warning",
   "guards-kept": "note",
   "image-kept": "detail",
@@ -77,6 +78,7 @@ export const FINDING_LEVELS = {
   "starts-without-variables": "warning",
   "trial-unvisited": "note",
   "volume-dropped": "question",
+  "variables-unreadable": "question",
 
   // The target
   "backup-key-missing": "warning",

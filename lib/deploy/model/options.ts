@@ -18,6 +18,8 @@ export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "max
 export interface DeployOptions extends ReleaseOptions, ClusterConfig {
   /** The environment variables that the user gives besides those of cell.toml, if any. */
   variables?: Record<string, string> | undefined;
+  /** The variables that lose the value of an earlier deploy. */
+  unsetEnv?: string[];
   leaveData?: true;
   /** Removes the services that have left the application. */
   prune?: true;

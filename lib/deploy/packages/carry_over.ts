@@ -27,7 +27,6 @@ const CARRY_OVER = {
   keep: { resetIf: [] },
   replaceAfterMs: { resetIf: [] },
   scaling: { resetIf: ["hasConfig"], to: {} },
-  env: { resetIf: ["isInApp"], to: {} },
   spread: { resetIf: ["isInApp"], to: "node" },
   where: { resetIf: ["isInApp"], to: [] },
   /** `[cell.access]` and `[cell.capsid]`. They are in the package, so the build copies them. */

@@ -10,8 +10,8 @@ test("a bare file resets no setting, and a cell.toml resets the scaling rules", 
   expect(requestOf({ mode: "deploy" }, { ...BUILT, hasConfig: true }, {})).toStrictEqual({ ...BARE, scaling: {} });
 });
 
-test("an application resets variables and placement, and keeps the counts", () => {
-  expect(requestOf({ mode: "deploy", isInApp: true }, BUILT, {})).toStrictEqual({ ...BARE, env: {} });
+test("an application resets the placement, and keeps the variables and the counts", () => {
+  expect(requestOf({ mode: "deploy", isInApp: true }, BUILT, {})).toStrictEqual(BARE);
   expect(sizeOf({}, {}, true)).toStrictEqual({ spread: "node", where: [] });
 });
 

@@ -1,5 +1,5 @@
 import { MINUTE } from "../../base/mod.ts";
-import type { BuiltPackage, ClusterConfig } from "../../package/mod.ts";
+import type { BuiltPackage, ClusterConfig, ServiceConfig } from "../../package/mod.ts";
 import type { KeepRequest, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import type { DeployOptions, Release } from "../model/mod.ts";
 import { requestFields } from "./carry_over.ts";
@@ -13,7 +13,7 @@ export function requestOf(
   { service, sha256, config, hasConfig }: Pick<BuiltPackage, "service" | "sha256" | "config" | "hasConfig">,
   options: DeployOptions,
 ): ScaledDeployRequest {
-  const { variables, parallel, force } = options;
+  const { parallel, force } = options;
   const settings = requestFields({
     replicas: options.instances,
     minReplicas: options.minReplicas ?? config.minReplicas,
@@ -21,7 +21,6 @@ export function requestOf(
     idleMs: options.idleMs ?? config.idleMs,
     cpuTarget: config.cpuTarget,
     scaling: config.scaling,
-    env: variables === undefined ? config.env : { ...config.env, ...variables },
   }, { hasConfig, isInApp });
   const observeMs = options.observe ?? (options.canary === undefined ? undefined : CANARY_OBSERVE_MS);
   return {
@@ -29,10 +28,22 @@ export function requestOf(
     package: sha256,
     mode,
     ...settings,
+    ...variableFields(config.env, options),
     ...parallel && { parallel },
     ...force && { force },
     ...observeMs !== undefined && { observeMs },
   };
+}
+
+/** Returns the variables of a request. The agent applies them to those that the service has. */
+function variableFields(
+  lines: ServiceConfig["env"] = {},
+  { variables = {}, unsetEnv = [] }: DeployOptions,
+): Pick<KeepRequest, "env" | "unsetEnv"> {
+  const env = { ...lines, ...variables };
+  // The agent takes a value that equals its line for the line, and would keep the value of an earlier option.
+  const unset = [...unsetEnv, ...Object.keys(variables).filter((name) => variables[name] === lines[name])];
+  return { ...Object.keys(env).length > 0 && { env }, ...unset.length > 0 && { unsetEnv: unset } };
 }
 
 /** The replica count and the placement in the request for a kept service. */

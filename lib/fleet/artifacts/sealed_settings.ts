@@ -89,7 +89,10 @@ export class SealedSettings {
     if (envOf !== undefined) list = { ...list, env: (await this.#listOf(service, envOf)).env };
     if (env !== undefined) {
       const text = envText(env);
-      list = { ...list, env: text === "" ? undefined : await this.#envelopeFor(service, text, list.env, readers) };
+      // A later deploy from here has to read the variables that it leaves, even if the service never runs here.
+      const self = this.cluster.self();
+      const withWriter = readers.some(({ id }) => id === self.id) ? readers : [...readers, self];
+      list = { ...list, env: text === "" ? undefined : await this.#envelopeFor(service, text, list.env, withWriter) };
     }
     const taken = Object.entries(change.takenOver ?? {}).map(([name, value]) => ({ name, value }))
       .filter(({ name }) => name !== WITHHELD_KEY_MARK && !list.secrets.some((secret) => secret.name === name));

@@ -79,6 +79,8 @@ export interface PackageManifest {
   secrets?: string[];
   /** Set if `[cell.env]` has a template, which Cell 0.2.0 would not fill in. */
   hasTemplates?: true;
+  /** The fingerprints of the lines of `[cell.env]`, by name. Absent without a `cell.toml`. See `variablesAfter`. */
+  variables?: { [name: string]: string };
   /** The generated secrets that the service lists. With a backup, these are all of its application's. */
   generatedSecrets?: string[];
   /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
@@ -125,6 +127,7 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
     ...(manifest.hasTemplates && { hasTemplates: true }),
+    ...manifest.variables && { variables: sortedByName(manifest.variables) },
     ...manifest.generatedSecrets && { generatedSecrets: manifest.generatedSecrets },
     ...(manifest.settings === undefined ? {} : { settings: sortedByName(manifest.settings) }),
     ...manifest.image && { image: manifest.image },
@@ -220,6 +223,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
     ...(fields["hasTemplates"] === true && { hasTemplates: true }),
+    ...(fields["variables"] !== undefined && { variables: table(fields["variables"], "variables", fingerprint) }),
     ...(fields["generatedSecrets"] !== undefined &&
       { generatedSecrets: nameList(fields["generatedSecrets"], "generatedSecrets") }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
@@ -236,6 +240,11 @@ function checked(value: unknown, path: string): PackageManifest {
 function size(value: unknown): number {
   if (typeof value === "number" && value >= 0 && value <= PACKAGE_BYTES_MAX) return value;
   throw wrong("largeBytes", `at most ${PACKAGE_BYTES_MAX}`, value);
+}
+
+function fingerprint(value: unknown, where: string): string {
+  if (typeof value !== "string") throw wrong(where, "text", value);
+  return value;
 }
 
 function openName(value: unknown): string {

@@ -25,6 +25,8 @@ export interface InstallOptions extends InstallTerms {
   /** Extra mirrors, in addition to those of the trusted authors. */
   readonly mirrors: readonly string[];
   readonly env?: Record<string, string> | undefined;
+  /** See `DeployRequest.unsetEnv`. */
+  readonly unsetEnv?: string[] | undefined;
   /** The HTTP host names of the service to install. They replace the previous ones. */
   readonly hosts?: string[] | undefined;
   /** The ports of `[cell.ports]` to open. They replace the previous ones. */
@@ -37,7 +39,7 @@ export interface InstallOptions extends InstallTerms {
  * `installReleases`.
  */
 export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
-  const { mirrors, env, hosts, ports, node, warn } = options;
+  const { mirrors, env, unsetEnv, hosts, ports, node, warn } = options;
   await using agent = await connectToAgent({ node });
   const present = await releasesAt(agent);
   const renamed = renamedService(text, present);
@@ -62,7 +64,7 @@ export async function installByName(text: string, options: InstallOptions): Prom
   const name = options.name ?? (renamed === undefined ? service : text.trim().toLowerCase());
   const roots = [{ name, release: root! }];
   const installed = await installReleases(
-    { agent, roots, releases, env, hosts, ports, isProvided: () => false },
+    { agent, roots, releases, env, unsetEnv, hosts, ports, isProvided: () => false },
     fetcher,
     options,
   );

@@ -17,8 +17,10 @@ export interface Installation extends Pick<PlanInput, "roots" | "releases" | "is
   readonly agent: AgentClient;
   /** The service whose lock file pins the releases. Its own deployment keeps no later release. */
   readonly project?: string | undefined;
-  /** The environment variables of the requested services. They replace the previous ones. */
+  /** The environment variables that the requested services get beside their previous ones. */
   readonly env?: Record<string, string> | undefined;
+  /** See `DeployRequest.unsetEnv`. */
+  readonly unsetEnv?: string[] | undefined;
   /** The HTTP host names of the requested services. They replace the previous ones. */
   readonly hosts?: string[] | undefined;
   /** The ports of `[cell.ports]` to open. They replace the previous ones. */
@@ -66,7 +68,9 @@ export interface InstallOutcome {
  * Plans an installation against the node's current releases. The packages must already be on this machine. Throws like
  * `planInstall`.
  */
-export async function stepsFor({ agent, project, env, hosts, ports, ...wanted }: Installation): Promise<PlanStep[]> {
+export async function stepsFor(
+  { agent, project, env, unsetEnv, hosts, ports, ...wanted }: Installation,
+): Promise<PlanStep[]> {
   const present = await agent.origins().catch(explainOldAgent);
   const mayGoBack = wanted.releases.some((one) =>
     wanted.pinned?.has(one.package) &&
@@ -82,11 +86,13 @@ export async function stepsFor({ agent, project, env, hosts, ports, ...wanted }:
   };
   return planInstall(input).map((step) => {
     const { name, release, request, successor } = step;
-    if ((env ?? hosts ?? ports) === undefined || successor !== undefined || !isRoot(step, wanted)) return step;
+    if ((env ?? unsetEnv ?? hosts ?? ports) === undefined || successor !== undefined || !isRoot(step, wanted)) {
+      return step;
+    }
     const again = { name, package: release.package, origin: originOf(name, release, input), parallel: false };
     const asked = request ?? again;
     const origin = { ...asked.origin, ...hosts && { hosts }, ...ports && { ports } };
-    return { ...step, request: { ...asked, ...env && { env }, origin } };
+    return { ...step, request: { ...asked, ...env && { env }, ...unsetEnv && { unsetEnv }, origin } };
   });
 }
 

@@ -28,8 +28,10 @@ export interface InstallRequest {
   origin: Origin;
   /** Whether releases with a different schema fingerprint keep running beside the new one. */
   parallel: boolean;
-  /** Replaces the previous environment. */
+  /** See `DeployRequest.env`. */
   env?: { [name: string]: string };
+  /** See `DeployRequest.unsetEnv`. */
+  unsetEnv?: string[];
 }
 
 /** One release of a deployed service. */

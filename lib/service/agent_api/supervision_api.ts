@@ -115,8 +115,13 @@ export interface DeployRequest {
   idleMs?: number;
   /** The autoscaler's CPU target as a fraction of one core: 0.6 is 60 %. */
   cpuTarget?: number;
-  /** Replaces the previous environment. A changed environment makes a new release, even with the same code. */
+  /**
+   * Sets these variables, and leaves the others. An empty table removes all, and a role gets only these. A changed
+   * environment makes a new release, even with the same code.
+   */
   env?: { [name: string]: string };
+  /** The variables that lose their previous value. */
+  unsetEnv?: string[];
   /** Keeps the releases that are active running beside the new one. */
   parallel?: boolean;
   /** Deploys even if the new schema breaks callers. */

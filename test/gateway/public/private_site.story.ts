@@ -47,7 +47,7 @@ async function startGateway(): Promise<void> {
 function deploy(keys: string, ...options: string[]): Promise<Finished> {
   const site = `hosts = ["${HOST}"]\nredirect_from = ["www.${HOST}"]\nstatic = "dist"\nmethods = "/rpc"`;
   board.write("wiki/cell.toml", `[cell.http]\n${site}\nerror_page = "down.html"\n${keys}`);
-  return board.ok(["deploy", "wiki", "--on", "board", ...options]);
+  return board.ok(["deploy", "wiki", "--on", "board", "--yes", ...options]);
 }
 
 /** Sends the lines of a request's head as they are, and returns the first bytes of the answer. */

@@ -35,17 +35,17 @@ test.skipIf(lacksImages())(
     await machine.call("notes", "note", "before");
 
     const { stderr } = await machine.ok(["add", "postgres", "--dry-run"], { cwd });
-    expect(stderr).toContain("the next deploy drops the variables COLOUR and REDIS_URL of notes");
     expect(stderr).toContain("the secret DATABASE_URL of notes hides the new one");
     expect(existsSync(join(cwd, "cell.toml"))).toBe(false);
     await machine.ok(["add", "postgres"], { cwd });
     const { warnings } = JSON.parse((await machine.ok(["add", "Redis", "--json"], { cwd })).stdout);
-    expect(warnings[1]).toContain("notes has its own REDIS_URL");
+    expect(warnings[0]).toContain("notes has its own REDIS_URL");
     for (const name of ["postgres", "redis"]) await useStandIn(registry, join(cwd, "cells", name, "cell.toml"));
     await machine.ok(["deploy", "."], { cwd });
 
     expect(await machine.call<string>("notes", "note", ", after")).toBe("before, after");
     expect(await machine.call<string>("notes", "variable", "DATABASE_URL")).toBe("postgres://old");
+    expect(await machine.call<string>("notes", "variable", "COLOUR")).toBe("green");
     await machine.ok(["secret", "rm", "notes", "DATABASE_URL"]);
     expect(await machine.call<string>("notes", "ask")).toMatch(/^PostgreSQL 18\..* always$/);
     const withoutPassword = await machine.ok([

@@ -11,15 +11,19 @@ import {
   packagePath,
   packageSchema,
   roleOf,
+  type VariablesAndLines,
 } from "../../../package/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { compareServedSchemas, MOVED_NAMES_ADVICE } from "../../../service/proxy_protocol/mod.ts";
 import {
   assertCanaryRequest,
   codeOf,
+  comparedManifest,
   type LocalServices,
   type ProtectedPackage,
   protectedPackage,
+  type RequestVariables,
+  variablesOfRequest,
   waitForSecretsTrial,
 } from "../../services/mod.ts";
 import { checkBounds } from "../../deployed/mod.ts";
@@ -34,7 +38,7 @@ export class DeployChecks implements DeployPort {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly fleet: Fleet,
-    private readonly artifacts: Pick<FleetArtifacts, "manager" | "inheritedConditions">,
+    private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver" | "inheritedConditions">,
   ) {}
 
   async inspect(request: KeepRequest): Promise<string> {
@@ -57,6 +61,27 @@ export class DeployChecks implements DeployPort {
     await waitForSecretsTrial(this.local.supervisor, service);
     await this.assertHostsFree(service, request.package, request.takesHostsFrom ?? []);
     return species;
+  }
+
+  async variablesOf(request: KeepRequest, tried: Release | undefined): Promise<RequestVariables> {
+    if (tried === undefined) return variablesOfRequest(request, await this.#takenVariables(request));
+    const { service } = request;
+    const env = await this.artifacts.manager.settings.variablesOf({ ...tried, service }).catch(() => undefined);
+    // Without the package, all variables count as given by options, so none is lost.
+    const manifest = await this.#manifestOf(service, tried.package).catch(() => undefined);
+    return variablesOfRequest(request, { env: env ?? UNREADABLE, lines: manifest?.variables });
+  }
+
+  /** The variables of the deployment that a first kept release takes over, from another node or this one. */
+  async #takenVariables({ service, env }: KeepRequest): Promise<VariablesAndLines> {
+    const { settings } = await this.artifacts.takeOver(service, env !== undefined);
+    if (settings !== undefined) return { env: settings.env, lines: settings.manifest?.variables };
+    const active = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
+    if (active === undefined) return { env: {}, lines: undefined };
+    return {
+      env: await this.local.sealed.variablesOf(service, active),
+      lines: comparedManifest(active.package)?.variables,
+    };
   }
 
   async conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]> {

@@ -94,6 +94,11 @@ export class FleetArtifacts implements ArtifactsPort {
     return release === undefined ? [] : this.#readersOf(release);
   }
 
+  /** See `FleetArtifactsOptions.takeOver`. */
+  takeOver(service: string, hasVariables: boolean): Promise<TakenSettings> {
+    return this.options.takeOver(service, hasVariables);
+  }
+
   /** Stops the transfers in the background. */
   close(): void {
     this.#manager?.close();

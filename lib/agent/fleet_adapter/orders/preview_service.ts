@@ -52,7 +52,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
 
   async previewKeep(request: KeepRequest): Promise<DeployPreview> {
     const { service } = request;
-    const { size, sizing, tried } = await this.parts.editor.check(request);
+    const { size, sizing, tried, variables } = await this.parts.editor.check(request);
     const current = await this.#keptRelease(service);
     const here = this.#deployedHere(service);
     // Take `predatesSandbox` from this node's copy of the service, since the cluster's records do not have it.
@@ -64,7 +64,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       env: await this.#variablesOf({ ...current, settings: tried?.settings }),
       secrets: await this.local.sealed.secretNames(service, current.settings),
     };
-    const env = request.env ?? before?.env ?? {};
+    const env = variables.env ?? before?.env ?? {};
     const waiting = current === undefined && request.env ? await this.local.sealed.waiting(service) : undefined;
     const after = { ...describeSize(sizing), package: request.package, env, marks };
     const preview = previewOf(service, before, after, {
@@ -76,7 +76,11 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     });
     // Check the sandbox only if the service runs here. Other nodes lack the package, and this node may get no replica.
     const sandbox = here && orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
-    const warnings = [...preview.warnings ?? [], ...forcedOverlapWarnings(before?.package, request)];
+    const warnings = [
+      ...preview.warnings ?? [],
+      ...variables.warnings,
+      ...forcedOverlapWarnings(before?.package, request),
+    ];
     return { ...preview, ...warnings.length > 0 && { warnings }, sandboxWarnings: [...sandbox?.warnings ?? []] };
   }
 

@@ -2,12 +2,12 @@ import { existsSync } from "node:fs";
 import type { SettingsChange, Variables } from "../../../fleet/artifacts/mod.ts";
 import type { Fleet } from "../../../fleet/mod.ts";
 import { recordsFile, sealedFolder } from "../../../host/home/mod.ts";
-import type { SealedPort, SecretValues } from "../../services/mod.ts";
+import { type SealedPort, type SecretValues, UNREADABLE_NAME } from "../../services/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 
 /** The placeholder for variables that this node cannot decrypt. */
-export const UNREADABLE: Variables = { "*": "" };
+export const UNREADABLE: Variables = { [UNREADABLE_NAME]: "" };
 
 /**
  * Encrypts service settings for this node alone. It avoids `parts.artifacts` until there are settings, because the

@@ -51,7 +51,7 @@ export class TakeoverSettings {
 
   /**
    * Fetches a service's settings from the other nodes, unless it is deployed here. Throws FAILED_PRECONDITION if their
-   * settings differ or a node does not send them. With `hasVariables` only the secrets count, and a missing answer is
+   * settings differ or a node does not send them. With `hasVariables` the variables may differ, and a missing answer is
    * only a warning.
    */
   async fetch(service: string, hasVariables: boolean): Promise<TakenSettings> {
@@ -77,7 +77,14 @@ export class TakeoverSettings {
     const warnings = lost === "" ? [] : [
       `${service}: any secrets, [cell.access] and [cell.capsid] that it has on these nodes are not taken over:${lost}`,
     ];
-    return { settings: found[0]?.settings, warnings };
+    const settings = found[0]?.settings;
+    if (settings === undefined || !differ("env")) return { settings, warnings };
+    const isShared = ([name, value]: [string, string]): boolean =>
+      found.every((one) => one.settings.env[name] === value);
+    return {
+      settings: { ...settings, env: Object.fromEntries(Object.entries(settings.env).filter(isShared)) },
+      warnings: [...warnings, `${service}: the variables that differ between ${names} are not taken over`],
+    };
   }
 
   /**
