@@ -93,11 +93,7 @@ async function removeApp(
   return await changeEachService(operand, {
     first: "callers",
     async approve(agent, services) {
-      for (const service of services) {
-        await confirmKeyRemoval(agent, service, yes);
-        const secrets = (await agent.secrets(service)).map(({ name }) => name);
-        if (secrets.length > 0) warn([`removing ${service} deletes its secrets: ${secrets.join(", ")}`]);
-      }
+      for (const service of services) await confirmKeyRemoval(agent, service, yes);
       await retainOrConfirm(agent, services, yes);
       // A script is not asked, as for a single service.
       if (process.stdin.isTTY) await confirm(`This removes ${nameList(services)} from production.`, yes);
@@ -113,11 +109,10 @@ async function remove(
 ): Promise<void> {
   await using agent = await connectToAgent({ node: on });
   if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
+  const isKept = await meansCluster(agent, service, on);
+  if (species === undefined && isKept) await confirmKeyRemoval(agent, service, yes);
   if (species === undefined && !isRetained) await retainOrConfirm(agent, [service], yes);
-  if (await meansCluster(agent, service, on)) {
-    if (species === undefined) await confirmKeyRemoval(agent, service, yes);
-    return await removeKept(printingContext(agent), service, species);
-  }
+  if (isKept) return await removeKept(printingContext(agent), service, species);
   if (species === undefined) await decommissionRole(program, agent, service, on);
   await sayingWhere(service, on, () => agent.remove(service, species));
   await attribute(printingContext(agent), { service });

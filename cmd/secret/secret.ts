@@ -8,6 +8,8 @@ import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
 import { isListed, parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
@@ -24,7 +26,7 @@ const COLUMNS = leftColumns(["NAME", "SET", "BY", "READERS", "NOTE"]);
  */
 const NAMED_MAX = 5;
 const DETACH = "return when the release is recorded";
-const YES = "do not ask before the key of a backup is lost";
+const YES = "do not ask before a backup's key or a required secret is lost";
 const SERVICE = "a deployed, installed or kept service";
 
 /** `cell secret` */
@@ -109,7 +111,13 @@ function rmCommand(): AnyCommand {
     .option("--on <node>", ON_NODE)
     .action(async (service, name, options) => {
       await using agent = await connectFleet(options.on);
-      await changeSecrets(agent, service, await placeOf(agent, service, options.on), [{ name, value: null }], options);
+      const place = await placeOf(agent, service, options.on);
+      // Removing a secret may be what repairs unreadable ones.
+      const secrets = await askForAdvice(`the secrets of ${service}`, agent.secrets(service));
+      if (secrets?.some((one) => one.name === name && one.isRequired)) {
+        await confirm(`The cell.toml of ${service} requires ${name}, and no rollback brings its value back.`, options.yes);
+      }
+      await changeSecrets(agent, service, place, [{ name, value: null }], options);
     });
 }
 

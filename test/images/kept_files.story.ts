@@ -73,7 +73,7 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining("/www/note.txt")]);
     await node.ok(["rollback", "web", "--yes"]);
     expect(await inside("web", PHOTO)).toBe("photo\n");
-    await node.ok(["rm", "web"]);
+    await node.ok(["rm", "web", "--yes"]);
     await until(() => readdirSync(join(node.home, "containers")).length === 0, "the files to be deleted");
   });
 
@@ -97,7 +97,7 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     await node.ok(["restart", "site"]);
     await node.ok(["secret", "set", "site", "TOKEN"], { stdin: "new" });
     expect(await inside("site", PHOTO)).toBe("photo\n");
-    await node.ok(["rm", "site"]);
+    await node.ok(["rm", "site", "--yes"]);
     await until(() => !existsSync(join(node.home, "containers/site")), "the files to be deleted");
   });
 });

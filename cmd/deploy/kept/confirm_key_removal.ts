@@ -3,6 +3,7 @@ import { losesBackupKey } from "../../../lib/deploy/rollout/mod.ts";
 import { retainSecrets } from "../../../lib/deploy/secrets/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../../lib/package/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { askForAdvice } from "../../terminal/advice_query.ts";
 import { confirm } from "../../terminal/confirm.ts";
 import { say } from "../../terminal/stderr.ts";
 
@@ -20,7 +21,10 @@ export async function confirmKeyRemoval(
   );
 }
 
-/** Retains the generated secrets of services before `cell rm`, and asks if no node can. Throws like `confirm`. */
+/**
+ * Retains the generated secrets of services before `cell rm`. Asks if no node can, and before other secrets are deleted,
+ * because no command shows their values. Throws like `confirm`.
+ */
 export async function retainOrConfirm(
   agent: AgentClient,
   services: readonly string[],
@@ -28,10 +32,17 @@ export async function retainOrConfirm(
 ): Promise<void> {
   const { retained, lost } = await retainSecrets(agent, services);
   if (retained.length > 0) say(`if files stay, a later deploy gets the generated ${nameList(retained)} back`);
-  if (lost.length === 0) return;
-  await confirm(
-    `The generated ${nameList(lost)} will be deleted, and the application's files may then be unusable.\n` +
-      "To avoid that, first start a node that cell secret ls names",
-    isConfirmed,
-  );
+  const lines = lost.length === 0 ? [] : [
+    `The generated ${nameList(lost)} will be deleted, and the application's files may then be unusable.`,
+    "To avoid that, first start a node that cell secret ls names",
+  ];
+  const others = [...retained, ...lost, BACKUP_KEY_SECRET];
+  for (const service of services) {
+    // A service whose secrets are unreadable has to stay removable.
+    const secrets = await askForAdvice(`the secrets of ${service}`, agent.secrets(service)) ?? [];
+    const names = secrets.map(({ name }) => name).filter((name) => !others.includes(name));
+    if (names.length === 0) continue;
+    lines.push(`Removing ${service} deletes its secrets: ${names.join(", ")}. cell stop ${service} keeps them`);
+  }
+  if (lines.length > 0) await confirm(lines.join("\n"), isConfirmed);
 }

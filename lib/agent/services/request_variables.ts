@@ -15,6 +15,8 @@ export const UNREADABLE_NAME = "*";
 export interface RequestVariables {
   readonly env: DeployRequest["env"];
   readonly warnings: readonly string[];
+  /** See `DeployPreview.inheritedVariables`. */
+  readonly inherited?: string[];
 }
 
 /**
@@ -34,12 +36,12 @@ export function variablesOfRequest(
   const { env, overriding } = variablesAfter(before, { env: given ?? {}, lines }, unsetEnv);
   checkEnvironment(env, `the environment of ${service}`);
   const unchanged = unsetEnv.filter((name) => env[name] === before.env[name]);
+  const inherited = Object.keys(env).filter((name) => env[name] !== given?.[name]);
   // Without fingerprints, a line that the user has just deleted looks like an option.
-  const ofUnknownOrigin = before.lines === undefined && lines !== undefined
-    ? Object.keys(env).filter((name) => given?.[name] === undefined)
-    : [];
+  const ofUnknownOrigin = before.lines === undefined && lines !== undefined ? inherited : [];
   return {
     env: given === undefined && Bun.deepEquals(env, before.env) ? undefined : env,
+    inherited,
     warnings: [
       ...overriding.map((name) =>
         `${service}: ${name} from an earlier --env wins over [cell.env]. To use the line: --unset-env ${name}`

@@ -157,7 +157,7 @@ function reportWarnings(
   const texts = replacedVariableWarnings(service, config, { ...config.env, ...variables });
   report(context, "variable-replaced", service, texts);
   if (typeof source === "string" && folder !== undefined) {
-    report(context, "config-ignored", service, ignoredConfigWarning(source, folder));
+    report(context, "parent-config-ignored", service, ignoredConfigWarning(source, folder));
   }
   report(context, "build-note", service, built.notes);
 }

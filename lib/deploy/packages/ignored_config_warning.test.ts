@@ -7,6 +7,8 @@ import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 test.each([
   ['[cell.capsid]\nnetwork = "none"', /runs without its \[cell.capsid\]\. Move it/],
   ['[cell]\nentry = "src/deep.ts"\n[cell.access]\nallow = []', /without its \[cell.access\]\. Deploy the folder/],
+  ["[cell.data]", /without its \[cell.data\]/],
+  ["[app]", /^$/],
   ["[cell.capsid", /is not read/],
   ['[cell]\nentry = "other.ts"\n[cell.capsid]', /^$/],
   ['[cell]\nname = "shop"', /^$/],

@@ -11,6 +11,8 @@ export interface SecretStatus {
   readers: string[];
   /** The names of former members that could decrypt this value, and so may still know it. */
   exposedTo: string[];
+  /** Set if the release names it in `[cell] secrets`, in a template or as its `password`. */
+  isRequired?: boolean;
 }
 
 /** A change of one secret. */

@@ -80,7 +80,9 @@ test.each([["local", []], ["kept", ["--keep", "1"]]])(
     expect((await node.ok(["secret", "rm", name, "MODE"])).stderr).not.toContain("requires");
     const line =
       `${name}: its cell.toml requires the secret KEY, which is not set. Set it: cell secret set ${name} KEY`;
-    expect((await node.ok(["secret", "rm", name, "KEY"])).stderr).toContain(line);
+    expect((await node.cell(["secret", "rm", name, "KEY"])).stderr).toContain("add --yes");
+    expect((await node.cell(["rm", name])).stderr).toContain("deletes its secrets: KEY");
+    expect((await node.ok(["secret", "rm", name, "KEY", "--yes"])).stderr).toContain(line);
     await node.ok(["health"]);
     const { exit, stdout, stderr } = await node.cell(["health", "--all"]);
     expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(line)]);

@@ -53,7 +53,7 @@ test("a deploy says that a node holds no copy of its package, and that node does
 });
 
 test("a new service does not get the secrets of a removed one", async () => {
-  await ann.ok(["rm", "hello"]);
+  await ann.ok(["rm", "hello", "--yes"]);
   await ann.ok(keepOnAnn("good.ts"));
   expect(await secretsAt(ann)).toEqual([]);
 });

@@ -78,7 +78,7 @@ async function underCell(folder: string, { probes = [], site }: ComposeProject):
     answers.push((await ann.ok(["exec", service, "--", "sh", "-c", script])).stdout);
   }
   if (site) answers.push(await (await fetch(GATEWAY, { headers: { host: `${site.service}.localhost` } })).text());
-  await ann.ok(["rm", folder]);
+  await ann.ok(["rm", folder, "--yes"]);
   return answers;
 }
 

@@ -1,8 +1,9 @@
 import type { KeepAnswer, SecretsApi, SecretSetting, SecretStatus } from "../../../service/agent_api/mod.ts";
-import { answerWithin, CellError, SECOND, stageSuffix } from "../../../base/mod.ts";
+import { answerWithin, CellError, orElse, SECOND, stageSuffix } from "../../../base/mod.ts";
 import type { Reader } from "../../../fleet/artifacts/mod.ts";
 import type { DesiredStateEditor, Fleet } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
+import { packageManifest, programSettings } from "../../../package/mod.ts";
 import { changeSecrets, type LocalServices, missingSecrets, type SecretValues } from "../../services/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
@@ -64,12 +65,15 @@ export class SecretsService implements SecretsApi {
       nodes.find((node) =>
         (id !== "" && node.id === id) || (node.sealKey !== undefined && Buffer.compare(node.sealKey, sealKey) === 0)
       );
+    const manifest = release && orElse(() => packageManifest(release.package), undefined);
+    const required = manifest ? [...manifest.secrets ?? [], programSettings(manifest).http?.password] : [];
     return secrets.map(({ name, setAtMs, setBy, readers }) => ({
       name,
       setAt: new Date(setAtMs),
       setBy,
       readers: [...new Set(readers.flatMap((reader) => memberOf(reader)?.name ?? []))].sort(),
       exposedTo: readers.filter((reader) => memberOf(reader) === undefined).map(({ name }) => name).sort(),
+      ...required.includes(name) && { isRequired: true },
     }));
   }
 
