@@ -76,7 +76,7 @@ export function command({ roles }: Program): AnyCommand {
         to,
         on,
         roles,
-        confirm: (text) => confirm(text, yes),
+        confirmOpening: (text) => confirm(text, yes),
       });
       const { answer } = begun;
       if (begun.meetsNewerData) {

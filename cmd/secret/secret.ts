@@ -115,7 +115,10 @@ function rmCommand(): AnyCommand {
       // Removing a secret may be what repairs unreadable ones.
       const secrets = await askForAdvice(`the secrets of ${service}`, agent.secrets(service));
       if (secrets?.some((one) => one.name === name && one.isRequired)) {
-        await confirm(`The cell.toml of ${service} requires ${name}, and no rollback brings its value back.`, options.yes);
+        await confirm(
+          `The cell.toml of ${service} requires ${name}, and no rollback brings its value back.`,
+          options.yes,
+        );
       }
       await changeSecrets(agent, service, place, [{ name, value: null }], options);
     });

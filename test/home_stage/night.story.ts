@@ -147,7 +147,11 @@ async function crashLoop({ mailHost }: Night): Promise<Outcome> {
 async function removedSecret({ mailHost }: Night): Promise<Outcome> {
   const env = { USER: "tom", SUDO_USER: "" };
   const finding = { kind: "finding-opened", code: "secret-missing" };
-  await untilRecorded(mailHost, () => mailHost.ok(["secret", "rm", "mailer", "SMTP_PASSWORD", "--yes"], { env }), finding);
+  await untilRecorded(
+    mailHost,
+    () => mailHost.ok(["secret", "rm", "mailer", "SMTP_PASSWORD", "--yes"], { env }),
+    finding,
+  );
   return {
     truth: "tom removed the secret SMTP_PASSWORD, which mailer needs",
     lines: [{ kind: "secret", service: "mailer", user: "tom", text: saying("SMTP_PASSWORD removed") }, finding],

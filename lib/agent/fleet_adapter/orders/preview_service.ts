@@ -81,7 +81,12 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       ...variables.warnings,
       ...forcedOverlapWarnings(before?.package, request),
     ];
-    return { ...preview, ...warnings.length > 0 && { warnings }, ...variables.inherited?.length && { inheritedVariables: variables.inherited }, sandboxWarnings: [...sandbox?.warnings ?? []] };
+    return {
+      ...preview,
+      ...warnings.length > 0 && { warnings },
+      ...variables.inherited?.length && { inheritedVariables: variables.inherited },
+      sandboxWarnings: [...sandbox?.warnings ?? []],
+    };
   }
 
   async previewRollback(service: string, to?: number): Promise<DeployPreview> {
