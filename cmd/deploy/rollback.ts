@@ -76,7 +76,7 @@ export function command({ roles }: Program): AnyCommand {
         to,
         on,
         roles,
-        confirmOpening: (text) => confirm(text, yes),
+        confirm: (text) => confirm(text, yes),
       });
       const { answer } = begun;
       if (begun.meetsNewerData) {

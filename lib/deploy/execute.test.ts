@@ -123,12 +123,12 @@ test.each(["password", "allow_from"])("a rollback asks if the agent cannot keep 
   cluster.changes.length = 0;
   cluster.rollbackChanges.set("web", [{ key: `http.${guard}`, before: '["10.0.0.1"]', after: null }]);
   const history = { releases: [], release: 2, isRollingOut: false, isKept: true };
-  const options = { to: undefined, on: undefined, roles: [], confirmOpening: refuse };
+  const options = { to: undefined, on: undefined, roles: [], confirm: refuse };
   await expect(beginRollback(cluster.context, "web", history, options)).rejects.toThrow(guard);
   await expect(planRollback(cluster.context, "shop", false, refuse)).rejects.toThrow(guard);
   expect([cluster.changes, cluster.isLocked]).toEqual([[], false]);
 
-  await beginRollback(cluster.context, "web", history, { ...options, confirmOpening: agree });
+  await beginRollback(cluster.context, "web", history, { ...options, confirm: agree });
   await using planned = await planRollback(cluster.context, "shop", false, agree);
   await executeRollback(cluster.context, planned);
   expect(cluster.changes).toEqual(expect.arrayContaining(["roll back web", "restore web"]));

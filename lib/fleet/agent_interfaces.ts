@@ -65,7 +65,7 @@ export interface DeployPort {
   variablesOf(
     request: KeepRequest,
     tried: Release | undefined,
-  ): Promise<{ readonly env: KeepRequest["env"]; readonly warnings: readonly string[]; readonly inherited?: string[] }>;
+  ): Promise<{ readonly env: KeepRequest["env"]; readonly warnings: readonly string[] }>;
   /** The conditions that a node has to meet to run a release, with `env` in place of its variables. Fetches the package. */
   conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]>;
   /**

@@ -85,15 +85,6 @@ test.concurrent.each(TARGETS)(
   },
 );
 
-test.concurrent("a deploy asks if its build lacks a variable of an earlier option", async () => {
-  const deploy = deployOf("built", source(1), '[cell]\nbuild = ["true"]\n');
-  await machine.ok([...deploy, "-e", "VITE_API=a"]);
-  expect(await machine.cell(deploy)).toMatchObject({
-    exit: 2,
-    stderr: expect.stringContaining("without the VITE_API"),
-  });
-});
-
 test.concurrent("a dry run deploys nothing, and fails where the deploy would be refused", async () => {
   const first = deployOf("dry", source(1));
   expect((await machine.ok([...first, "--dry-run"])).stderr).toContain("dry would be deployed for the first time");

@@ -103,7 +103,7 @@ export async function previewDeploy(
   code: Code,
   local: LocalServices,
 ): Promise<DeployPreview> {
-  const { env: merged, warnings, inherited } = await variablesFor(request, code, local);
+  const { env: merged, warnings } = await variablesFor(request, code, local);
   const { before, plan, sandboxWarnings } = await checkedPlan(
     { ...request, ...merged && { env: merged } },
     code,
@@ -120,7 +120,6 @@ export async function previewDeploy(
   return {
     ...preview,
     warnings: [...preview.warnings ?? [], ...warnings],
-    ...inherited?.length && { inheritedVariables: inherited },
     sandboxWarnings: [...sandboxWarnings],
     isSwap: plan.action === "swapping",
   };

@@ -15,8 +15,6 @@ export const UNREADABLE_NAME = "*";
 export interface RequestVariables {
   readonly env: DeployRequest["env"];
   readonly warnings: readonly string[];
-  /** See `DeployPreview.inheritedVariables`. */
-  readonly inherited?: string[];
 }
 
 /**
@@ -41,7 +39,6 @@ export function variablesOfRequest(
   const ofUnknownOrigin = before.lines === undefined && lines !== undefined ? inherited : [];
   return {
     env: given === undefined && Bun.deepEquals(env, before.env) ? undefined : env,
-    inherited,
     warnings: [
       ...overriding.map((name) =>
         `${service}: ${name} from an earlier --env wins over [cell.env]. To use the line: --unset-env ${name}`

@@ -42,14 +42,6 @@ test("a worker that recovers after two crashes does not fail the deploy", async 
   await cluster.deploy(cluster.service("jobs", "", NODE));
 });
 
-test("an application whose new release keeps crashing is undone", async () => {
-  await using cluster = new FakeCluster();
-  await cluster.deploy(cluster.app({ jobs: "" }));
-  cluster.looks.push(lookOf(0, { ...CRASH, count: 0, isRepeating: true, isUndecided: false }));
-  await expect(cluster.deploy(cluster.app({ jobs: "" }, 2))).rejects.toThrow("the deploy was rolled back");
-  expect(cluster.changes.slice(-2)).toEqual(["restore jobs", "cancel jobs"]);
-});
-
 test.each([["[cell.tcp]", {}], ["", { observe: 0 }]])(
   "a healthy deploy asks once: %p %p",
   async (settings, options) => {

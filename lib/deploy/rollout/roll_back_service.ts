@@ -19,8 +19,6 @@ export interface BegunRollback {
   /** Its warnings include what the service loses. */
   readonly answer: KeepAnswer;
   readonly changesHosts: boolean;
-  /** Whether the replaced release has a backup that the earlier one does not name. */
-  readonly leavesBackup: boolean;
   /** Whether the earlier code goes on with copied data that a later release has written. */
   readonly meetsNewerData: boolean;
 }
@@ -42,7 +40,7 @@ interface RollbackOptions {
   readonly to: number | undefined;
   readonly on: string | undefined;
   readonly roles: readonly RoleEntry[];
-  readonly confirmOpening: ConfirmRollback;
+  readonly confirm: ConfirmRollback;
 }
 
 /** Starts to bring back the release `to`, or else the one before the current release. */
@@ -50,7 +48,7 @@ export async function beginRollback(
   context: Context,
   service: string,
   before: ReleaseHistory,
-  { to, on, roles, confirmOpening: confirm }: RollbackOptions,
+  { to, on, roles, confirm }: RollbackOptions,
 ): Promise<BegunRollback> {
   const { agent } = context;
   // With `--on`, skip the check of event types. They are read from the release's package, which another node does not
@@ -74,7 +72,7 @@ export async function beginRollback(
     false;
   const meetsNewerData = before.copies !== undefined && answer.action !== "unchanged";
   if (meetsNewerData) report(context, "data-not-rewound", service, `${service}: the data is not rewound`);
-  return { answer, changesHosts, leavesBackup: false, meetsNewerData };
+  return { answer, changesHosts, meetsNewerData };
 }
 
 /**

@@ -34,8 +34,6 @@ export interface DeployPreview {
    * For a built-in role, the boolean environment variables that the deploy would change from true to false or unset.
    */
   turnsOff?: string[];
-  /** The variables that keep the value of an earlier deploy, which the command does not know. */
-  inheritedVariables?: string[];
   /** For a rollback, the earlier species, and the paths of its types that do not fit the present release's callers. */
   breaks?: { species: string; paths: string[] };
 }

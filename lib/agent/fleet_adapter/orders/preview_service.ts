@@ -84,7 +84,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     return {
       ...preview,
       ...warnings.length > 0 && { warnings },
-      ...variables.inherited?.length && { inheritedVariables: variables.inherited },
+
       sandboxWarnings: [...sandbox?.warnings ?? []],
     };
   }
