@@ -1,5 +1,5 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { changesPackage, discardedFiles, type Looked } from "../../lib/deploy/look/mod.ts";
+import { discardedFiles, type Looked, replacesContainer } from "../../lib/deploy/look/mod.ts";
 import { type Context, report } from "../../lib/deploy/model/mod.ts";
 import { confirm } from "../terminal/confirm.ts";
 
@@ -22,7 +22,7 @@ export async function confirmDiscard(
   const { findings } = await discardedFiles(context.agent, services);
   for (const { service, to } of services) {
     const texts = findings.filter((one) => one.service === service).map(({ text }) => text);
-    if (texts.length === 0 || !changesPackage(await context.agent.previewRollback(service, to))) continue;
+    if (texts.length === 0 || !replacesContainer(await context.agent.previewRollback(service, to))) continue;
     report(context, "files-discarded", service, texts);
     asked.push(service);
   }

@@ -36,7 +36,7 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
   {
     subject: "changes outside of volumes",
     docker: "kept until the container is replaced",
-    cell: "the same, but a release asks before it discards data, and `--env` discards nothing",
+    cell: "the same, but a release asks before it discards data, and a new secret discards nothing",
     reason: "Many images keep data in a folder that they declare as no volume",
     probes: [],
   },

@@ -56,7 +56,8 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     expect(await sh("web", PHOTO)).toBe("photo\n");
     const refused = await deploy("web", "");
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringMatching(/\/www\/photo\.jpg.*--yes/s)]);
-    expect((await deploy("web", SIDECAR, "--env", "A=1")).exit).toBe(0);
+    expect((await deploy("web", SIDECAR, "--env", "A=1")).exit).toBe(2);
+    expect((await deploy("web", SIDECAR)).exit).toBe(0);
     expect(await inside("web", PHOTO)).toBe("photo\n");
   });
 
@@ -75,6 +76,17 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     expect(await inside("web", PHOTO)).toBe("photo\n");
     await node.ok(["rm", "web", "--yes"]);
     await until(() => readdirSync(join(node.home, "containers")).length === 0, "the files to be deleted");
+  });
+
+  test("is new for other variables, which an entrypoint may write into files only once", async () => {
+    const command = 'command = ["sh", "-c", "[ -e /etc/a ] || echo $A >/etc/a; exec httpd -f -p 80"]';
+    for (const value of [1, 2, 3]) expect((await deploy("once", command, "--env", `A=${value}`)).exit).toBe(0);
+    expect(await inside("once", "cat /etc/a; env | grep KEPT_FOLDER; true")).toBe("3\n");
+    const folders = new Bun.Glob("containers/once/*/*");
+    await until(
+      () => [...folders.scanSync({ cwd: node.home, onlyFiles: false })].length === 2,
+      "the first to be deleted",
+    );
   });
 
   test("goes to the successor of the instance that stayed", async () => {

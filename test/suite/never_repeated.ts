@@ -25,6 +25,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/home_stage/schedule_storm",
   "test/home_stage/storm",
   "test/images/burning_node",
+  "test/images/kept_files",
   "test/recipes",
   "test/release/newest",
   "test/release/previous",

@@ -1,5 +1,8 @@
+import { basename } from "node:path";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
+import type { Variables } from "../../fleet/artifacts/mod.ts";
 import { bundlesFolder, type Claim, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { KEPT_FOLDER_VARIABLE } from "../../image/container/mod.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
@@ -129,12 +132,20 @@ export class AgentParts {
   #createServices(heldBack: ReadonlySet<string>): LocalServices {
     const { store, settings, workerCommand, confineCommand, log } = this.options;
     const roles = new LocalRoles(this.options);
-    const supervisor = new Supervisor({
+    const supervisor: Supervisor = new Supervisor({
       store,
       images: this.images,
       inProcessRoles: roles.inProcess,
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
-      environmentOf: (service, release) => this.kept.environmentOf(service, release),
+      environmentOf: (service, release): Variables => {
+        const variables = this.kept.environmentOf(service, release);
+        const folder = supervisor.roots.folderOf(service, release);
+        return folder === undefined ? variables : { ...variables, [KEPT_FOLDER_VARIABLE]: basename(folder) };
+      },
+      variablesOf: (service, { env, marks: { sealed } }) => ({
+        ...env,
+        ...sealed !== undefined && this.kept.artifacts.manager.settings.openApart(service, sealed).env,
+      }),
       leases: () => this.kept.leases,
       keptPackages: (service) => this.kept.fleet.releaseArtifacts() && this.kept.packagesOf(service),
       isUpElsewhere: (service) =>

@@ -1,4 +1,4 @@
-/** Searches the upper folders of a package's overlays, which hold all that its containers have written outside of volumes. */
+/** Searches the upper folders of a release's overlays, which hold all that its containers have written outside of volumes. */
 import { closeSync, constants, type Dirent, openSync, readlinkSync, realpathSync } from "node:fs";
 import { lstat, open, opendir } from "node:fs/promises";
 import { join, resolve } from "node:path";

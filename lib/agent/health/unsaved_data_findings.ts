@@ -1,11 +1,9 @@
 import { readdirSync } from "node:fs";
 import { orElse, toCellError } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
-import { keptFolderOf } from "../../image/container/mod.ts";
 import { resolveInRoot } from "../../image/store/mod.ts";
 import { imageOfPackage } from "../../package/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import { imagesOf } from "../images/mod.ts";
 import { unpackedImageOf } from "../process/mod.ts";
 import type { StoredRelease } from "../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
@@ -40,11 +38,12 @@ export class UnsavedDataFindings {
   async #ofRelease(service: string, release: StoredRelease, isFresh: boolean): Promise<KnownFinding[]> {
     const { supervisor } = this;
     const sha256 = release.package;
-    if (!imagesOf(sha256)?.length) return [];
     const beganAtMs = supervisor.now();
     const known = this.#searches.get(release);
     if (known !== undefined && !isFresh && beganAtMs < known.expiresAtMs) return await known.findings;
-    const findings = findUnsavedData(keptFolderOf(service, sha256))
+    const kept = supervisor.roots.folderOf(service, release);
+    if (kept === undefined) return [];
+    const findings = findUnsavedData(kept)
       .then((found) => findingsOf(service, sha256, found.slice(0, FOLDERS_MAX)))
       .catch((error: unknown) => {
         supervisor.options.log(
@@ -74,8 +73,7 @@ function findingsOf(service: string, sha256: string, found: readonly UnsavedData
         `To keep such files from then on, write below [cell]: ${line}`
       : `A volume at ${folder} would hide later versions of the program, so have it write into a folder of its own, ` +
         'and list that below [cell], as in volumes = ["/data"]';
-    const text =
-      `it has written ${file}, and no volume holds ${folder}, so a release with another image or cell.toml discards it. ${advice}`;
+    const text = `it has written ${file}, and no volume holds ${folder}, so the next release discards it. ${advice}`;
     return { code: "data-outside-volume", service, subject: folder, text };
   });
 }

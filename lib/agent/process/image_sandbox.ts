@@ -1,5 +1,6 @@
 /** The agent's side of a container: the additions to its worker's sandbox, and the worker's order. */
 import { existsSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
 import { CellError, tolerating } from "../../base/mod.ts";
 import { STAGE_VARIABLE } from "../../host/home/mod.ts";
 import {
@@ -10,7 +11,7 @@ import {
   systemProgram,
   temporaryFolderOf,
 } from "../../host/sandbox/mod.ts";
-import { type ContainerOrder, imageProblem, keptFolderOf } from "../../image/container/mod.ts";
+import { type ContainerOrder, imageProblem, KEPT_FOLDER_VARIABLE, keptFoldersOf } from "../../image/container/mod.ts";
 import { withCronUser } from "../../image/cron/mod.ts";
 import { unpackedImage } from "../../image/store/mod.ts";
 import { packageManifest, programSettings } from "../../package/mod.ts";
@@ -36,6 +37,7 @@ const OF_WORKER: readonly string[] = [
   CANARY_VARIABLE,
   FENCE_VARIABLE,
   INSTALLED_VARIABLE,
+  KEPT_FOLDER_VARIABLE,
   KEPT_RELEASE_VARIABLE,
   PROVEN_VARIABLE,
   SECRET_NAMES_VARIABLE,
@@ -53,11 +55,11 @@ export function imageWarnings(network: SandboxPlan["network"]): string[] {
   return lack === undefined ? [] : [`the image has no outbound network, since ${lack}`];
 }
 
-/** Extends a plan for the worker of an image, and creates its scratch folder and its kept folder. */
+/** Extends a plan for the worker of an image, and creates its scratch folder and the parent of its kept folder. */
 export function withContainer(plan: SandboxPlan, sha256: string): SandboxPlan {
   const roots = [unpackedImageOf(sha256)!, ...Object.values(sidecarImagesOf(sha256))].map(({ root }) => root);
   const scratch = temporaryFolderOf(plan.ownFolder);
-  const kept = keptFolderIn(plan, sha256);
+  const kept = keptFoldersIn(plan, sha256);
   for (const folder of [scratch, kept]) mkdirSync(folder, { recursive: true, mode: 0o700 });
   // A command that enters a running instance needs none of the paths. `containerOrder` demands them of all others.
   const hostPaths = tolerating(CellError, () => hostPathsOfPackage(sha256));
@@ -104,6 +106,7 @@ export function containerOrder(
 ): ContainerOrder {
   if (running === undefined) hostPathsOfPackage(sha256);
   const own = unpackedImageOf(sha256)!;
+  const keptName = env[KEPT_FOLDER_VARIABLE];
   const { image, command } = programSettings(packageManifest(sha256));
   const sidecars = Object.entries(sidecarImagesOf(sha256)).map(([name, one]) => {
     const written = image!.sidecars![name]!;
@@ -118,15 +121,15 @@ export function containerOrder(
       ...filtered(worker.env, (name) => SHARED.includes(name)),
     },
     scratchFolder: temporaryFolderOf(plan.ownFolder),
-    keptFolder: keptFolderIn(plan, sha256),
+    ...keptName !== undefined && { keptFolder: join(keptFoldersIn(plan, sha256), keptName) },
     bubblewrap: bubblewrapPath(),
     ...plan.container!,
     ...running && { running },
   };
 }
 
-function keptFolderIn({ instance }: SandboxPlan, sha256: string): string {
-  return keptFolderOf(instance.split("@")[0]!, sha256);
+function keptFoldersIn({ instance }: SandboxPlan, sha256: string): string {
+  return keptFoldersOf(instance.split("@")[0]!, sha256);
 }
 
 function bubblewrapPath(): string {

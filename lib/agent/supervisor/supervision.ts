@@ -27,6 +27,8 @@ export interface SupervisorOptions extends ScalingOptions {
   readonly isOff: (service: StoredService) => boolean;
   /** Returns the environment variables for a worker of a release. If it throws, the worker's start fails. */
   environmentOf?(service: string, release: ReleaseCode): Variables;
+  /** Returns the variables of a release, without its secrets. Throws if this node cannot read them. */
+  readonly variablesOf?: (service: string, release: ReleaseCode) => Variables;
   leases?(): TaskLeases;
   /** The packages of a service's releases in the cluster, the newest first; undefined while they are not known. */
   readonly keptPackages?: (service: string) => readonly string[] | undefined;

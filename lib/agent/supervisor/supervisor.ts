@@ -145,7 +145,7 @@ export class Supervisor implements Supervision {
     this.processes.adopt(id, pid, stored);
     this.stalls.watch(id.service);
     const known = this.deployed.release(id.service, release);
-    this.attempt(`keeping the files of ${id.service}`, () => this.roots.adopt(id, known?.package));
+    this.attempt(`keeping the files of ${id.service}`, () => this.roots.adopt(id, release));
     const timeouts = timeoutsOf(known?.package ?? commandOf(pid).at(-1));
     this.apply(this.core.adopt({ id, release, species, pid, timeouts }, this.now()));
   }

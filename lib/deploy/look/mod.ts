@@ -8,4 +8,4 @@
 export { HeldResults } from "./held_results.ts";
 export { LOOK_CODES, lookAtDeploy } from "./look_at_deploy.ts";
 export { askLooks, type Looked, lookedOf } from "./node_looks.ts";
-export { changesPackage, discardedFiles } from "./unsaved_data.ts";
+export { discardedFiles, replacesContainer } from "./unsaved_data.ts";

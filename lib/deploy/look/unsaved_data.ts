@@ -1,11 +1,12 @@
 import type { DeployPreview } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
+import { VARIABLE_PREFIX } from "../consequences/mod.ts";
 import type { DeployFinding } from "../model/mod.ts";
 import { askLooks, type Looked, type NodeLook } from "./node_looks.ts";
 
-/** Whether a release has another package than the present one. An image then starts without the files of its root. */
-export function changesPackage({ changes }: Pick<DeployPreview, "changes">): boolean {
-  return changes.some(({ key, before }) => key === "package" && before !== null);
+/** Whether a release has another package or other variables. An image then starts without the files of its root. */
+export function replacesContainer({ changes }: Pick<DeployPreview, "changes">): boolean {
+  return changes.some(({ key, before }) => key === "package" ? before !== null : key.startsWith(VARIABLE_PREFIX));
 }
 
 /** Finds the data that images have outside of their volumes, also while they are stopped or sleep. Never throws. */

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
-import { changesPackage, discardedFiles, lookedOf } from "../look/mod.ts";
+import { discardedFiles, lookedOf, replacesContainer } from "../look/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
@@ -124,7 +124,7 @@ async function checkKeptImages({ agent }: Context, { services, options }: Draft)
 }
 
 /** Asks before a release discards the data that an image has outside of its volumes. */
-async function checkUnsavedData(context: Context, { services, options }: Draft): Promise<void> {
+async function checkUnsavedData(context: Context, { services }: Draft): Promise<void> {
   const replaced = services.filter(({ action, built, previews }) =>
     action === "update" && previews.some(({ preview }) => {
       if (preview === undefined) return false;
@@ -132,8 +132,7 @@ async function checkUnsavedData(context: Context, { services, options }: Draft):
       const wasImage = change === undefined
         ? programSettings(built.config).image !== undefined
         : change.before !== null;
-      // A canary runs beside the old instances, and so cannot go on with their files.
-      return wasImage && (changesPackage(preview) || options.canary !== undefined);
+      return wasImage && replacesContainer(preview);
     })
   );
   const { findings, failure } = await discardedFiles(context.agent, replaced.map(lookedOf));

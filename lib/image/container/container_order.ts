@@ -23,7 +23,7 @@ export interface ContainerOrder extends OrderedImage {
   readonly env: Readonly<Record<string, string>>;
   /** An empty folder for mount points, and for the changes that a task makes. The agent removes it. */
   readonly scratchFolder: string;
-  /** See `keptFolderOf`. Without it, all changes go into the scratch folder. */
+  /** See `kept_files.ts`. Without it, all changes go into the scratch folder. */
   readonly keptFolder?: string;
   /** The path of bubblewrap. */
   readonly bubblewrap: string;

@@ -1,17 +1,23 @@
 /**
  * The files that containers write outside of volumes. They outlast the worker, as they outlast `docker restart`.
  *
- *     containers/SERVICE/PACKAGE/     the *kept folder*. Another package has another one, and so starts with its image's files
- *       PLACE/                        the files of one instance, whose worker locks this folder
- *         program/, sidecar-NAME/     the changes of one root: the overlay's `upper` and `work`, and `starts.json`
+ *     containers/SERVICE/PACKAGE/
+ *       VARIABLES/                    the *kept folder*. It does not depend on secrets
+ *         PLACE/                      the files of one instance, whose worker locks this folder
+ *           program/, sidecar-NAME/   the changes of one root: the overlay's `upper` and `work`, and `starts.json`
+ *
+ * Another package or other variables start with the image's files, as under Docker. Many entrypoints write the variables
+ * into files only once.
  *
  * An overlay has one user at a time, so an instance ends before its successor takes its place.
  */
 import {
   closeSync,
+  mkdirSync,
   mkdtempSync,
   openSync,
   readdirSync,
+  readlinkSync,
   statSync,
   symlinkSync,
   utimesSync,
@@ -22,6 +28,10 @@ import { tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { jsonIfReadable, tryLockExclusive } from "../../host/sys/mod.ts";
 
+/** Carries the result of `keptFolderName` among the variables of a release. The image does not get it. */
+export const KEPT_FOLDER_VARIABLE = "CELL_KEPT_FOLDER";
+
+const NAME_LENGTH = 16;
 const STARTS = "starts.json";
 const PLACE_LINK = "place";
 
@@ -37,9 +47,15 @@ export function containersFolder(): string {
   return join(home(), "containers");
 }
 
-/** The kept folder of a service's package. It need not exist. */
-export function keptFolderOf(service: string, sha256: string): string {
+/** The folder with the kept folders of a service's package. It need not exist. */
+export function keptFoldersOf(service: string, sha256: string): string {
   return join(containersFolder(), service, sha256);
+}
+
+/** The name of the kept folder for a release with these variables. */
+export function keptFolderName(variables: Readonly<Record<string, string>>): string {
+  const lines = Object.entries(variables).map(([name, value]) => `${name}=${value}`).sort();
+  return Bun.CryptoHasher.hash("sha256", lines.join("\0"), "hex").slice(0, NAME_LENGTH);
 }
 
 /** The folder in a place with the changes of the program's root, or of a sidecar's. */
@@ -56,6 +72,7 @@ export function placesIn(keptFolder: string): string[] {
 
 /** Locks the free place that was used last, or else a new one, until this process ends. */
 export function takePlace(keptFolder: string): string {
+  mkdirSync(keptFolder, { recursive: true, mode: 0o700 });
   for (;;) {
     const place = placesIn(keptFolder).find((one) => lockPlace(one) !== undefined);
     if (place !== undefined) return place;
@@ -71,9 +88,14 @@ export function lockPlace(place: string): number | undefined {
   return undefined;
 }
 
-/** Lets `renewPlace` find the place of the worker with this scratch folder. */
+/** Lets the agent find the place of the worker with this scratch folder. */
 export function linkPlace(scratchFolder: string, place: string): void {
   tolerating(["EEXIST"], () => symlinkSync(place, join(scratchFolder, PLACE_LINK)));
+}
+
+/** The place of the worker with this scratch folder; undefined until it has taken one. */
+export function placeOf(scratchFolder: string): string | undefined {
+  return tolerating(["ENOENT"], () => readlinkSync(join(scratchFolder, PLACE_LINK)));
 }
 
 /**

@@ -12,7 +12,7 @@
  * **Docker is the specification.** `test/images/like_docker.story.ts` compares a container with podman's, and lists each
  * difference with its reason.
  *
- * **Changes of the root outlast the worker** (`kept_files.ts`). Only another package starts with the image's files.
+ * **Changes of the root outlast the worker** (`kept_files.ts`). Only another package or other variables start with the image's files.
  *
  * **Invariants.**
  * - The worker has capabilities and no seccomp filter. So it runs no code of the user, and the variables of the service
@@ -38,5 +38,15 @@ export { runTrialContainer, trialContainerProblem } from "./trial_container.ts";
 export { outboundProblem } from "../../host/sandbox/mod.ts";
 export { hostPathAbsence, pendingHostPaths } from "./host_path_presence.ts";
 export { changedHostPaths, resolveHostPaths } from "./host_paths.ts";
-export { containersFolder, keptFolderOf, placesIn, renewPlace, type Start, startsOf } from "./kept_files.ts";
+export {
+  containersFolder,
+  KEPT_FOLDER_VARIABLE,
+  keptFolderName,
+  keptFoldersOf,
+  placeOf,
+  placesIn,
+  renewPlace,
+  type Start,
+  startsOf,
+} from "./kept_files.ts";
 export { hasUserHint } from "./user_hint.ts";

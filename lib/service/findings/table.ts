@@ -126,9 +126,9 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     meaning:
-      "An image has written a database or other data outside of its volumes. Its next start discards those files.",
+      "An image has written a database or other data outside of its volumes. Its next release, or a move to another node, discards those files.",
     advice:
-      "Save the files with `cell exec SERVICE --inside -- tar -cC FOLDER . >saved.tar`. Then add the folder to `[cell] volumes`, and deploy.",
+      "Save the files with `cell exec SERVICE -- tar -cC FOLDER . >saved.tar`. Then add the folder to `[cell] volumes`, and deploy.",
   },
   "network-off": {
     group: "node",

@@ -1,4 +1,4 @@
-import { closeSync, mkdirSync, openSync } from "node:fs";
+import { chmodSync, closeSync, mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { systemCall } from "../ffi/system_call.ts";
 import { cString } from "../ffi/c_string.ts";
@@ -58,6 +58,8 @@ export function mountOverlay(lowers: readonly string[], scratch: string, kept?: 
     0,
     options,
   );
+  // The kernel closes this folder to everybody, which would fail a copy of the home.
+  if (kept !== undefined) chmodSync(join(work, "work"), 0o700);
   return view;
 }
 
