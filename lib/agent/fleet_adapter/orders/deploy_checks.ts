@@ -5,6 +5,7 @@ import type { Cluster } from "../../../cluster/mod.ts";
 import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import {
+  assertDatabasesArrive,
   assertStaysWritable,
   conditionsOfPackage,
   packageManifest,
@@ -136,6 +137,7 @@ export class DeployChecks implements DeployPort {
     if (current !== undefined && manifest.tree?.writable !== undefined) {
       const before = await this.#manifestOf(service, current.package).catch(() => undefined);
       if (before !== undefined) assertStaysWritable(before, manifest);
+      assertDatabasesArrive(before, manifest);
     }
     const running = current === undefined
       ? (await overview.instances(service)).map(({ species, release }) => ({ species, number: release }))
