@@ -156,7 +156,8 @@ static void cell__prepare(cell__call *call, cell__handle *handle, const cell__me
     cell__refusal refusal;
     *call = (cell__call){.caller = {handle, handle->pool, CELL__NEVER}, .method = method};
     if (source) call->source = *source;
-    if (cell__encode_arguments(&call->args, method->params, method->param_count, args, handle->pool->name, &refusal)) return;
+    if (cell__encode_arguments(&call->args, method->params, method->param_count, args, handle->pool->name, &refusal))
+        return;
     call->refusal = cell__not_started(cell__invalid(call, "args", &refusal));
 }
 

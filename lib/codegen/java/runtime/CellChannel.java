@@ -28,8 +28,7 @@ final class CellChannel {
   private Future<?> dialing;
   private boolean isClosed;
 
-  CellChannel(
-      CellOptions options, String service, String species, String positions, byte[] types) {
+  CellChannel(CellOptions options, String service, String species, String positions, byte[] types) {
     locator =
         new CellLocator(
             lock,

@@ -54,7 +54,9 @@ final class WireStruct<T> {
     return new WireCodec<>(text, false, this::writeObject, this::readObject);
   }
 
-  /** As {@code asObject}, for a record that takes its undeclared properties back to their sender. */
+  /**
+   * As {@code asObject}, for a record that takes its undeclared properties back to their sender.
+   */
   WireCodec<T> asCarrier() {
     isCarrier = true;
     return asObject();

@@ -123,7 +123,7 @@ class _Channel:
             await self.sleep(pause)
 
     async def begin(self, connection: _Connection, method: _Method[Any], args: bytearray, deadline: float) -> _Call:
-        index = method.index if connection.is_same_schema else connection.indexes.get(method.name)
+        index = method.index if connection.species == self.species else connection.indexes.get(method.name)
         if index is None:
             question = connection.ask(method.name, _NEGOTIATE, lambda: bytes.fromhex(method.negotiation + self.types))
             index = (await self.answer_to(connection, question, deadline)).get("method")
@@ -169,8 +169,8 @@ class _Channel:
             connection.calls_max = _limit(hello.get("connectionCallsMax"), connection.calls_max)
             connection.message_bytes_max = _limit(hello.get("messageBytesMax"), connection.message_bytes_max)
             has_same_positions = hello.get("positions", self.positions) == self.positions
-            connection.is_same_schema = has_same_positions and hello.get("species") == self.species
-            connection.species, self.was_reached = str(hello.get("species")), True
+            connection.species = str(hello.get("species")) if has_same_positions else "other positions"
+            self.was_reached = True
         return connection
 
     def current(self) -> _Connection | None:

@@ -96,7 +96,6 @@ class _Connection:
         self.goaway: tuple[int, str, str] | None = None
         # What hello and negotiate say.
         self.species: str | None = None
-        self.is_same_schema = False
         self.calls_max, self.message_bytes_max = 1024, _MESSAGE_BYTES_MAX
         self.indexes: dict[str, int] = {}
         #: The reserved calls that all callers share, by subject.
