@@ -17,7 +17,9 @@ test("a caller is refused by a release of its own species whose parameters have 
   const { schema } = serviceOf(bank("payer", "payee"));
   await using swapped = clientOf("bank", bank("payee", "payer"), schema);
   expect(swapped.schema.species).toBe(schema.species);
-  await expect(swapped.client.call("pay", ["a", "b"])).rejects.toThrow("callers send payer as argument 1");
+  await expect(swapped.client.call("pay", ["a", "b"])).rejects.toThrow(
+    /callers send payer as argument 1.* as argument 1$/,
+  );
   await using renamed = clientOf("bank", bank("source", "target"), schema);
   expect(await renamed.client.call("pay", ["a", "b"])).toBe("a");
 });

@@ -154,7 +154,7 @@ export class ServerReflection {
     const breaking = changes.filter(({ compatible }) => !compatible);
     if (breaking.length > 0) {
       const differences = breaking.map(({ path, message }) => `${path}: ${message}`).join("; ");
-      const isHidden = method.gene === this.earlierSchema().methods[name]!.gene;
+      const isHidden = method.gene !== served.method.gene && method.gene === this.earlierSchema().methods[name]!.gene;
       const advice = isHidden ? ". An earlier version of Cell cannot read these types: update the caller" : "";
       throw notStartedError(
         "FAILED_PRECONDITION",
