@@ -126,7 +126,9 @@ async function untilAnswered(
     async () => {
       const { exit, stdout, stderr } = await node.cell(args);
       printed = stdout + stderr;
-      return exit === 0 && isWanted(stdout) ? { stdout } : undefined;
+      // While a node is down, `cell data` prints what the others know, and exits with 1.
+      const isAnswered = exit === 0 || (stdout !== "" && /^incomplete: /m.test(stderr));
+      return isAnswered && isWanted(stdout) ? { stdout } : undefined;
     },
     () => `${what} in cell ${args.join(" ")} on ${node.name}:\n${printed}`,
     FAILOVER_MS_MAX,
