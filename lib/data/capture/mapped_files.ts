@@ -17,7 +17,7 @@ const LOGGED_REVIEW_MS = MINUTE;
 
 /**
  * Tracks the files that the program can change through a shared mapping, which causes no event. Such a file is
- * unprotected until it is both unmapped and closed.
+ * unprotected until it is unmapped. An intercepted program has to close it too, because a logged `mmap` may be yet to run.
  */
 export class MappedFiles {
   readonly files = new Set<TrackedFile>();
@@ -51,7 +51,8 @@ export class MappedFiles {
       // A database stays open, and the question would disturb it.
       const mayBeOpen = !file.isReplaced && !file.isDatabase && !this.tracked.hasProgramEnded;
       const isOpen = mayBeOpen ? tolerating(FileReplaced, () => isOpenForWriting(file.fd())) : undefined;
-      if (isOpen ?? mapped.has(file)) continue;
+      const mayBeMapped = mapped.has(file) || (isOpen === true && this.tracked.writeLogs.isOn);
+      if (isOpen !== false && mayBeMapped) continue;
       this.files.delete(file);
       if (!file.isReplaced) this.tracked.writeLogs.forgetMapped(file.inode!);
       // Another mapping of the same size may have taken its place.

@@ -39,12 +39,9 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("mappings
     expect([watch.hasNewMapping(), copy.lacking]).toEqual([false, []]);
     await program.run("m = mmap.mmap(f.fileno(), 0); m[:1] = b'm'");
     expect([watch.hasNewMapping(), watch.hasNewMapping()]).toEqual([true, false]);
-    for (const line of ["pass", "m.close()"]) {
-      await program.run(line);
-      await copy.pull();
-      expect(copy.reader.lacking).toEqual([{ path: "file", reason: MAPPED }]);
-    }
-    await program.run("del ms; f.close()");
+    await copy.pull();
+    expect(copy.reader.lacking).toEqual([{ path: "file", reason: MAPPED }]);
+    await program.run("m.close()");
     await copy.pull();
     expect([copy.lacking, copy.text("file")]).toEqual([[], "mile"]);
   }, MINUTE);
