@@ -328,8 +328,9 @@ export const FINDING_RULES = {
     severity: "problem",
     fails: "cluster",
     blocksUpgrade: true,
-    meaning: "Too few copies of a service's data are in sync to accept writes.",
-    advice: "Bring back the nodes that `cell data SERVICE` names.",
+    meaning:
+      "Too few copies of a service's data are in sync to accept writes, or they lack a file that cannot be copied.",
+    advice: "Bring back the nodes that `cell data SERVICE` names. For a file, see `cell help guide data`.",
   },
   "copies-missing": {
     group: "node",
@@ -379,7 +380,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     meaning:
-      "Within the last day, a file of a service with `open_files` differed from its copies. Cell has copied it again, but the backup's earlier states may lack the change.",
+      "Within the last day, a file of an intercepted program differed from its copies. Cell has copied it again, but the backup's earlier states may lack the change.",
     advice:
       "Change the files only through the service or `cell exec`. If nothing else has written to them, check the disk.",
   },
@@ -387,8 +388,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     meaning: "Cell cannot copy some files of a service, so the service does not fail over by itself.",
-    advice:
-      "For a database server, set `[cell.data] open_files = true`. `cell help guide data` has the remedies for other files.",
+    advice: "`cell data SERVICE` names the files, and `cell help guide data` has the remedies.",
   },
   "backup-failing": {
     group: "node",
@@ -410,8 +410,7 @@ export const FINDING_RULES = {
     fails: "cluster",
     meaning:
       "The newest state of a service's backup lacks files that Cell cannot copy, or has only older versions of them.",
-    advice:
-      "`cell data SERVICE` says why the files are not protected. For a database server, set `[cell.data] open_files = true`.",
+    advice: "`cell data SERVICE` says why the files are not protected.",
   },
   "dead-letters": {
     group: "node",
