@@ -18,7 +18,7 @@ const answered: string[] = [];
 async function deploy(node: ClusterNode, settings: string): Promise<void> {
   node.write("notes/notes.ts", NOTES);
   node.write("notes/cell.toml", `[cell.data]\n${settings}`);
-  await node.ok(["deploy", "notes"]);
+  await node.ok(["deploy", "notes", "--yes"]);
 }
 
 /** Waits for the service, adds a note, and expects all that were answered. */

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
+import type { KeptService, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { TestCluster, until } from "../harness/mod.ts";
 
@@ -30,7 +30,9 @@ test.skipIf(process.platform !== "linux")("a rollback of [cell.data] after a pow
   await Promise.all(cluster.nodes.map((node) => node.kill()));
   owner.write("home/data/hello/word", "");
   await owner.up();
-  await owner.ok(["rollback", "hello", "--detach"]);
+  // Only the undo of a deploy takes [cell.data] back.
+  const { releases } = await owner.ask<KeptService>("kept", "hello");
+  await owner.ask("undoRelease", "hello", releases[0]!.package);
   await Promise.all(cluster.nodes.filter((node) => node !== owner).map((node) => node.up()));
 
   let log = "";

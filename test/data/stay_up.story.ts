@@ -14,7 +14,7 @@ export function add(name: string): string[] { writeFileSync(name, ""); return re
 async function deploy(node: ClusterNode, settings: string): Promise<string> {
   node.write("notes/notes.ts", NOTES);
   node.write("notes/cell.toml", `[cell.data]\n${settings}`);
-  return (await node.ok(["deploy", "notes"])).stderr;
+  return (await node.ok(["deploy", "notes", "--yes"])).stderr;
 }
 
 async function untilData(node: ClusterNode, text: string, followers: number): Promise<void> {

@@ -14,7 +14,7 @@ const answered: string[] = [];
 async function deploy(node: ClusterNode, config: string): Promise<void> {
   cpSync(join(import.meta.dir, "../../examples/orders"), join(node.folder, "orders"), { recursive: true });
   writeFileSync(join(node.folder, "orders/cell.toml"), config);
-  await node.ok(["deploy", "orders"]);
+  await node.ok(["deploy", "orders", "--yes"]);
 }
 
 /** Waits for the service, places an order, and expects all that were answered. */

@@ -77,7 +77,7 @@ test.each([["local", []], ["kept", ["--keep", "1"]]])(
     const file = node.write(`${name}/${name}.ts`, sourceOf("v1"));
     await node.ok(["secret", "set", name, "--env-file", "-", "--new"], { stdin: "KEY=1\nMODE=2\n" });
     await node.ok(["deploy", file, "--env", "MODE=plain", ...args]);
-    expect((await node.ok(["secret", "rm", name, "MODE"])).stderr).not.toContain("requires");
+    expect((await node.ok(["secret", "rm", name, "MODE", "--yes"])).stderr).not.toContain("is not set");
     const line =
       `${name}: its cell.toml requires the secret KEY, which is not set. Set it: cell secret set ${name} KEY`;
     expect((await node.cell(["secret", "rm", name, "KEY"])).stderr).toContain("add --yes");

@@ -42,7 +42,7 @@ test("secrets survive a join, and change and roll back with --on", async () => {
 });
 
 test("a take-over from a node that lacks the name takes variables and secrets along", async () => {
-  const preview = deploy("shop", "--keep", "3", "--env", "OTHER=1", "--dry-run", "--json");
+  const preview = deploy("shop", "--keep", "3", "--env", "OTHER=1", "--unset-env", "MODE", "--dry-run", "--json");
   const { changes } = await ann.json<{ changes: DeployChange[] }>(preview);
   expect(changes).toContainEqual({ key: "env.MODE", before: "(hidden)", after: null });
   await ann.ok(deploy("shop", "--keep", "3"));
@@ -69,11 +69,11 @@ test("a take-over is refused while the variables differ or their node is off, un
   expect(await bob.call<string>("mail", "seen")).toBe("given,,");
 });
 
-test("on a node that has left, --env replaces the sealed variables and names them, and the secrets stay", async () => {
+test("on a node that has left, --unset-env removes a sealed variable and names it, and the secrets stay", async () => {
   await bob.ok(["leave"]);
   await until(async () => await bob.ask("kept", "shop") === null, "bob to keep nothing");
   await bob.ok(["secret", "rm", "shop", "C"]);
-  const { stderr } = await bob.deploy("shop", SOURCE, ["--env", "OTHER=1", "--observe", "0"]);
+  const { stderr } = await bob.deploy("shop", SOURCE, ["--env", "OTHER=1", "--unset-env", "MODE", "--observe", "0"]);
   expect(stderr).toContain("removes MODE");
   expect(await bob.call<string>("shop", "seen")).toBe(",a,new");
   await bob.ok(["secret", "rm", "shop", "A"]);

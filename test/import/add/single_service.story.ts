@@ -63,10 +63,7 @@ test.skipIf(lacksImages())(
     // The service is a kept one now, whose variables another request lists.
     await machine.ok(["deploy", "cells/notes", "--env", "SIZE=2"], { cwd });
     const again = JSON.parse((await machine.ok(["add", "postgres", "--json"], { cwd })).stdout);
-    expect(again).toMatchObject({
-      files: [],
-      warnings: [expect.stringContaining("drops the variables SIZE of notes")],
-    });
+    expect(again).toMatchObject({ files: [], warnings: [] });
   },
   5 * MINUTE,
 );
