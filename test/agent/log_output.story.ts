@@ -1,6 +1,9 @@
 import { expect, test } from "bun:test";
 import { readdirSync, readFileSync } from "node:fs";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { TestGateway } from "../gateway/test_gateway.ts";
 import { TestCluster, until } from "../harness/mod.ts";
+import { busyboxImage } from "../images/kit/mod.ts";
 
 /** Prints `WORD` in each way that passes the worker's `console` by. */
 const WRITER = `import { execSync } from "node:child_process";
@@ -52,3 +55,38 @@ test("no writer empties a log, and none gets a secret into it", async () => {
     expect(readFileSync(`${ann.home}/logs/${name}`, "utf8")).not.toContain(SECRET);
   }
 }, 120_000);
+
+test("the gateway's log does not quote the secret in a service's error", async () => {
+  await using cluster = await TestCluster.start({ ann: {} });
+  const ann = cluster.node("ann");
+  ann.write("web/cell.toml", '[cell.http]\nhosts = ["shop.example.com"]');
+  ann.write(
+    "web/web.ts",
+    `export function fail(): void { throw new Error("no " + process.env.WORD); }\nexport default { fetch: ({ url }: Request) => (url.endsWith("/bug") && fail(), new Response()) };`,
+  );
+  await ann.ok(["secret", "set", "web", "WORD", "--new"], { stdin: "quiet-4711" });
+  await ann.ok(["deploy", "./web", "--observe", "0s"]);
+  const gateway = await TestGateway.start(ann);
+  const logged = (text: string): Promise<unknown> => until(() => gateway.running.stderr.includes(text), text);
+  expect(await (await gateway.post("/web/fail")).text()).toContain("no quiet-4711");
+  await logged("fail has failed with UNKNOWN");
+  await gateway.fetch("/bug", { headers: { host: "shop.example.com" } });
+  await logged("no ***");
+  expect(gateway.running.stderr).not.toContain("quiet-4711");
+}, 120_000);
+
+test.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
+  "a failed deploy of an image shows no secret",
+  async () => {
+    await using cluster = await TestCluster.start({ ann: {} });
+    const ann = cluster.node("ann");
+    busyboxImage(`${ann.folder}/image`);
+    const command = '["sh", "-c", "echo first; echo error: no $WORD >/dev/stderr; exit 1"]';
+    ann.write("box/cell.toml", `[cell]\nimage = "oci:${ann.folder}/image"\ncommand = ${command}\n[cell.http]`);
+    await ann.ok(["secret", "set", "box", "WORD", "--new"], { stdin: "quiet-4711" });
+    const { stderr } = await ann.cell(["deploy", "./box"]);
+    expect(stderr).toContain("error: no ***");
+    expect(stderr).not.toContain("quiet-4711");
+  },
+  120_000,
+);

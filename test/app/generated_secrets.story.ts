@@ -32,7 +32,7 @@ beforeAll(async () => {
     node.write("shop/db/cell.toml", `[cell]\nsecrets = ["PASSWORD"]\n[cell.tcp]\n[cell.data]\nbackup = "${BACKUP}"\n`);
     node.write("shop/db/index.ts", DB);
     node.write("shop/web/cell.toml", WEB);
-    node.write("shop/code/web.sh", 'echo "started with $URL"; exec sleep 999');
+    node.write("shop/code/web.sh", 'echo "started with $URL"; echo "$URL" | tr a-f A-F; exec sleep 999');
   }
   await ann.up();
 });
@@ -56,7 +56,8 @@ test("two deploys at once make one value, only for the services that list it, an
   session = await echo(ann, "web", "$SESSION");
   expect(`${password} ${session}`).toMatch(/^[0-9a-f]{64} [0-9a-f]{64}$/);
   expect(output).not.toMatch(new RegExp(`${password}|${session}|pg://`));
-  await untilLogged("web", `started with pg://app:${password}@127.0.0.1:`);
+  await untilLogged("web", "started with pg://app:***@127.0.0.1:");
+  await untilLogged("web", `:${password.toUpperCase()}@127.0.0.1:`);
   expect(await releasesOf(ann)).toMatchObject({ db: 1, web: 1 });
 });
 

@@ -103,7 +103,11 @@ export function beginStreaming(
 /** The error of a call as its HTTP client gets it. */
 export function forClient(thrown: unknown, target: Target): CellError {
   const error = toCellError(thrown, "INTERNAL");
-  return causedBy(shownError(error, target), error);
+  // A method's own message may quote a secret, which only its worker can hide. The worker logs these errors.
+  const isMethodsOwn = error === thrown && (error.code === "UNKNOWN" || error.code === "INTERNAL") &&
+    !(error instanceof HttpError) && !certainlyNotStarted(error) && outageOf(error) === undefined;
+  const reason = `${target.name} has failed with ${error.code}. The log of ${target.service} has the error`;
+  return causedBy(shownError(error, target), isMethodsOwn ? reason : error);
 }
 
 function shownError(error: CellError, target: Target): CellError {

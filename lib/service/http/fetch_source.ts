@@ -6,6 +6,7 @@ import { type PrivateServer, type RequestHandler, startPrivateServer } from "./p
 import type { Reply } from "./reply.ts";
 import { describeRequest, type RequestBody, type Source } from "./request.ts";
 import { sendResponse } from "./send_response.ts";
+import { withoutSecrets } from "../../host/logs/mod.ts";
 
 /** Matches a host with an optional port. Other characters could change the path of the request's URL. */
 const HOST = /^[\w.:[\]~%-]+$/;
@@ -113,7 +114,7 @@ export class FetchSource implements Source {
     const page = outageOf(error) === undefined
       ? new Response("Internal Server Error", { status: 500 })
       : outageResponse();
-    page.headers.set(...failureMark(text.split("\n", 1)[0]!));
+    page.headers.set(...failureMark(withoutSecrets(text).split("\n", 1)[0]!));
     return page;
   }
 }
