@@ -129,7 +129,7 @@ services:
   owners: { image: $TOOLS_IMAGE, command: chown -R 999 /files, volumes: ["files:/files"] }
   web:
     image: $APP_IMAGE
-    command: sh -c 'wget http://store:9000/bucket && echo web >> /files/log && exec httpd -f -p 80 -h /files'
+    command: sh -c 'wget -O /bucket http://store:9000/bucket && echo web >> /files/log && exec httpd -f -p 80 -h /files'
     ports: [80]
     environment: [IS_SITE=yes]
     volumes: ["files:/files"]
@@ -142,7 +142,7 @@ services:
 `;
 /** Leaves a child with a port behind, so it starts again only if that was killed. */
 const SIDECAR = `set -e
-[ "$ENTERED" ]; [ -z "$IS_SITE" ]; [ ! -e /bucket ]; wget -q http://web/log
+[ "$ENTERED" ]; [ -z "$IS_SITE" ]; [ ! -e /bucket ]; wget -qO /log http://web/log
 httpd -p 81
 trap 'sleep 0.3; echo stopped >> /files/log; exit' TERM
 echo $ROLE >> /files/log
