@@ -27,6 +27,11 @@ test.each<Row>([
   expect(lost([key, after, before])).toEqual([]);
 });
 
+test("a first list for anyone and its removal are no loss", () => {
+  expect(lost(["access.allow", null, '["*@*"]'])).toEqual([]);
+  expect(lost(["access.allow", '["*@*"]', null])).toEqual([]);
+});
+
 test("the keys of a new table, another order and another secret loosen nothing", () => {
   expect(lost(["sandbox", "whole machine", "own files"], ["capsid.read", null, '["/srv"]'])).toEqual([]);
   expect(lost(["data", null, "copied"], ["data.copies", null, "1"])).toEqual([]);

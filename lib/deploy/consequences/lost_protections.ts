@@ -29,7 +29,8 @@ const RULES: Readonly<Record<string, Rule>> = {
     removal: "loses allow_from, so that visitors from any address get in",
   },
   "access.allow": {
-    isLoosened: by(listOf, stricterCallers),
+    // Whoever writes a first list names its callers on purpose.
+    isLoosened: (before, after) => before !== null && by(listOf, stricterCallers)(before, after),
     removal: "opens to every caller: the release before has [cell.access], and this one has not",
   },
   "capsid.sandbox": {

@@ -61,8 +61,9 @@ export function withProtections<Manifest extends Protections>(
   if (CELL_KEYS.data.backup.path in ofData && present.generatedSecrets !== undefined) {
     manifest.generatedSecrets = [...new Set([...present.generatedSecrets, ...earlier.generatedSecrets ?? []])].sort();
   }
-  if (allow !== undefined && allow !== earlier.allow) {
-    manifest.allow = [...allow];
+  if (allow !== earlier.allow) {
+    if (allow === undefined) delete manifest.allow;
+    else manifest.allow = [...allow];
     kept.push("access list");
   }
   if (!Bun.deepEquals(capsid, capsidOf(earlier))) {

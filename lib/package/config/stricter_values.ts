@@ -10,6 +10,7 @@ import { isAllowed, parseAccessList } from "../../service/mod.ts";
 /** The kinds of sandbox, the weakest first. Undefined is a package without one, which sees the whole machine. */
 const SANDBOXES = ["off", undefined, "landlock", "auto", "bubblewrap", "required"] as const;
 const NETWORKS = ["all", "cluster", "none"] as const;
+const WHOLE_CLUSTER = ["*"];
 
 type List = readonly string[];
 
@@ -21,13 +22,14 @@ export function stricterAddresses(present: List | undefined, other: List | undef
   });
 }
 
-/** The stricter access list. Undefined admits the whole cluster. */
+/** The stricter access list. Undefined admits the whole cluster and nobody else, so a list can be wider than none. */
 export function stricterCallers(present: List | undefined, other: List | undefined): List | undefined {
-  return stricterAdmission(present, other, (wide, narrow) => {
+  const stricter = stricterAdmission(present ?? WHOLE_CLUSTER, other ?? WHOLE_CLUSTER, (wide, narrow) => {
     if (wide === narrow || wide === ANYONE) return true;
     // The key of a cluster stands for all of its services, which "*" does not admit.
     return isAllowed(parseAccessList([wide]), narrow.startsWith("ed25519:") ? `*@${narrow}` : narrow);
   });
+  return stricter === WHOLE_CLUSTER ? undefined : stricter;
 }
 
 /** The paths that both lists show. */
