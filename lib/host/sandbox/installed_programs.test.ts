@@ -39,6 +39,11 @@ test("a link among the user's scripts is recreated, and those scripts stay hidde
   expect(shown("own", ["sh", "-c", "true && save"]).read).toContain("own/save");
 });
 
+test("the .local of another user is no installation", () => {
+  lay({ "ann/.local/bin/node": "", "ann/.local/lib/a.py": "", "ann/.local/share/keyrings/login": "" });
+  expect(shown("ann/.local/bin").read).toEqual(["ann/.local/bin/node"]);
+});
+
 test("a command in a venv gets the venv and the Python that it was made of", () => {
   lay({
     "base/bin/python3": "",

@@ -127,8 +127,7 @@ function uvPythonFolders(): string[] {
 function partsAround(program: string): string[] {
   const root = dirname(dirname(program));
   const realRoot = realpathSync(root);
-  // These folders have `bin` and `lib` too, beside the user's scripts and the data of all other programs.
-  if ([homedir(), join(homedir(), ".local")].some((own) => isWithin(resolvedPath(own), realRoot))) return [];
+  if (isPersonal(root) || isPersonal(realRoot)) return [];
   // A service that can write the folder could otherwise replace a part with a link to any other file.
   const isInside = (path: string): boolean => existsSync(path) && isWithin(realpathSync(path), realRoot);
   const parts = partNames(root, basename(dirname(program))).map((name) => join(root, name)).filter(isInside);
@@ -137,6 +136,15 @@ function partsAround(program: string): string[] {
   return inCellar === undefined
     ? parts
     : ["Cellar", "opt", "lib"].map((name) => join(prefix!, name)).filter(existsSync);
+}
+
+/**
+ * Whether a folder is a user's home or its `.local`. These have `bin` and `lib` too, beside the user's scripts and the
+ * data of all other programs. An agent that was started with sudo may have another user's folders on its PATH.
+ */
+function isPersonal(folder: string): boolean {
+  const ofOwnUser = [homedir(), join(homedir(), ".local")].some((own) => isWithin(resolvedPath(own), folder));
+  return ofOwnUser || basename(folder) === ".local" || dirname(folder) === "/home";
 }
 
 function partNames(root: string, programFolder: string): string[] {
