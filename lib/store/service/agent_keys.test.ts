@@ -38,7 +38,8 @@ test("only the agents change or delete their keys, or end their leases", async (
   const { lease } = await agent.call("lease", [{ ttl_secs: 60 }]) as { lease: number };
   await agent.call("write", [{ key: KEY, value: "ann", lease }]);
   const command = await members.connectTo("consensus@1");
-  const attempts = { write: { key: KEY, value: "bob" }, delete: { prefix: "c" }, revoke: { lease } };
+  const txn = { if: [{ key: KEY, lease: lease + 1 }], else: [{ op: "delete", key: KEY }] };
+  const attempts = { write: { key: KEY, value: "bob" }, delete: { prefix: "c" }, revoke: { lease }, txn };
   for (const [method, request] of Object.entries(attempts)) {
     expect(await rejection(command.call(method, [request]))).toMatchObject({ code: "FAILED_PRECONDITION" });
   }

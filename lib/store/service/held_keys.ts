@@ -16,6 +16,7 @@ import {
   type Selection,
   selectsKey,
   selectsPrefix,
+  type Transaction,
 } from "../kv/mod.ts";
 
 const STAGE_ROOT = new RegExp(`^${STAGE_KEYS}[^/]+/`);
@@ -29,7 +30,9 @@ export async function assertNotHeld(action: Action, caller: string, read: () => 
   const changes = action.kind === "end_leases"
     ? action.leases.flatMap((lease) => store.keysOf(lease)).map((key) => ({ key }))
     : changesOf(action);
-  const spared = action.kind === "transaction" ? action.conditions.filter(sparesKey).map(({ key }) => key) : [];
+  // The branch `failure` runs when the conditions do not hold, so they say nothing about its changes.
+  const isConditional = action.kind === "transaction" && selectionsOf(action.failure).length === 0;
+  const spared = isConditional ? action.conditions.filter(sparesKey).map(({ key }) => key) : [];
   for (const selection of changes.filter(mayBeHeld)) {
     const held = heldPrefixesNear(selection).flatMap((prefix) => store.range("", { prefix }).items)
       .find((item) => selectsKey(selection, item.key) && isHeld(item) && !spared.includes(item.key));
@@ -44,9 +47,13 @@ export function rootOf(selection: Selection): string {
 }
 
 function changesOf(action: Action): Selection[] {
-  if (action.kind !== "transaction") return [];
-  return [...action.success, ...action.failure]
-    .flatMap((one) => one.kind === "put" ? [{ key: one.key }] : one.kind === "delete" ? [one.selection] : []);
+  return action.kind === "transaction" ? selectionsOf([...action.success, ...action.failure]) : [];
+}
+
+function selectionsOf(operations: Transaction["success"]): Selection[] {
+  return operations.flatMap((one) =>
+    one.kind === "put" ? [{ key: one.key }] : one.kind === "delete" ? [one.selection] : []
+  );
 }
 
 /** Whether a condition shows that a change is the holder's own: it enters the queue, or gives its lease's key up. */
