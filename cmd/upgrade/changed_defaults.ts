@@ -42,9 +42,11 @@ const CHANGES: readonly Change[] = [{
   describe: (services) =>
     `${services}: visitors cannot call handlers or scheduled methods, and read only the errors that are a CellError`,
 }, {
-  concerns: async (agent) => (await agent.ownedData()).map(({ service }) => service),
+  concerns: async (agent) =>
+    (await agent.ownedData()).filter(({ unprotectedCount }) => unprotectedCount > 0).map(({ service }) => service),
   describe: (services) =>
-    `${services}: [cell.data] covers writes to open files too, and a call fails if it leaves one that cannot be copied`,
+    `${services}: [cell.data] copies files that change in place, and calls fail while a file is mapped for writing. ` +
+    "cell data names the files: close a mapped one before answering, or exclude it",
 }, {
   concerns: async (agent) =>
     (await agent.eventsStatus()).handlers.filter(({ dead }) => dead > 0).map(({ handler }) => handler),
