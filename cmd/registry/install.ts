@@ -37,10 +37,11 @@ export function installCommand(): AnyCommand {
     .option("--no-port", "close its ports")
     .option("--update", "choose this folder's dependencies anew")
     .option("--force", "install it even if its event types do not fit")
+    .option("--yes", "do not ask before an update loosens a protection")
     .option("--dry-run", "only say what would change")
     .option("--on <node>", ON_NODE)
     .option("--json", "print [{ name, authority, release, action, from, ... }]")
-    .action(async (service, { update, force, on, json, dryRun, ...given }) => {
+    .action(async (service, { update, force, yes, on, json, dryRun, ...given }) => {
       const { installReport } = await import("./install_report.ts");
       const previews: DeployPreview[] = [];
       const dryRunJson = () => previews.map(({ service: name, changes }) => ({ name, dryRun: true, changes }));
@@ -51,6 +52,7 @@ export function installCommand(): AnyCommand {
           node: on,
           isUpdate: update,
           isForced: force,
+          asks: !yes,
           json,
           dryRun,
           previews,
@@ -79,7 +81,7 @@ export function installCommand(): AnyCommand {
         ports,
         node: on,
         isForced: force,
-        deploy: installer({ ...given, on, json, ...dryRun && { dryRun } }, previews),
+        deploy: installer({ ...given, on, json, asks: !yes, ...dryRun && { dryRun } }, previews),
         warn: (line) => warn([line]),
       });
       const changesOf = (name: string) => previews.find((preview) => preview.service === name)?.changes ?? [];

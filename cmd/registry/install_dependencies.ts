@@ -23,6 +23,8 @@ type Options = Omit<DependencyOptions, "warn" | "deploy"> & {
   readonly dryRun?: true | undefined;
   /** Writes `cell.lock` and the types, and leaves the installation to a later call. */
   readonly isDeferred?: boolean | undefined;
+  /** Whether the user has to agree before a release loosens a protection. */
+  readonly asks?: boolean;
   /** An array that receives the agent's previews. */
   readonly previews?: DeployPreview[];
 };
@@ -148,10 +150,10 @@ async function provide({ config: { dependencies = {} }, ...source }: Source, opt
   const { authorTitle, provideDependencies } = await import("../../lib/registry/mod.ts");
   const { assertKeepsProduction, assertShared } = await import("../../lib/deploy/stage/mod.ts");
   const { installer } = await import("./installer.ts");
-  const { node: on, json, dryRun, isDeferred, previews } = options;
+  const { node: on, json, dryRun, isDeferred, asks, previews } = options;
   const stage = ownStage();
   if (stage && options.install === "yes") assertShared(source.name, Object.keys(dependencies), stage);
-  const install = installer({ on, json, ...dryRun && { dryRun } }, previews);
+  const install = installer({ on, json, asks, ...dryRun && { dryRun } }, previews);
   const deploy: DeployReleases = async (agent, requests) => {
     if (stage) assertKeepsProduction(requests, await agent.origins(), stage.name);
     if (isDeferred && !dryRun) return undefined;

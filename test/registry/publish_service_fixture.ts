@@ -8,6 +8,8 @@ export interface ServiceFolder {
   readonly calls?: Record<string, string>;
   /** The mirror that `cell.toml` names for them. */
   readonly hint?: string;
+  /** Further tables of `cell.toml`. */
+  readonly tables?: string;
 }
 
 /** The answer of `cell registry publish --json`. */
@@ -20,12 +22,15 @@ export interface Published {
 }
 
 /** Writes NAME/NAME.ts and its `cell.toml` below a node's working folder. Returns the path of the source. */
-export function writeService(node: ClusterNode, { name, source, calls = {}, hint }: ServiceFolder): string {
+export function writeService(
+  node: ClusterNode,
+  { name, source, calls = {}, hint, tables = "" }: ServiceFolder,
+): string {
   const mirrors = JSON.stringify(hint === undefined ? [] : [hint]);
   const lines = Object.entries(calls).map(([other, key]) =>
     `${other} = { authority = "${key}", mirrors = ${mirrors} }\n`
   );
-  node.write(`${name}/cell.toml`, `[cell]\n${lines.join("")}`);
+  node.write(`${name}/cell.toml`, `[cell]\n${lines.join("")}${tables}`);
   return node.write(`${name}/${name}.ts`, source);
 }
 

@@ -39,3 +39,21 @@ test.skipIf(lacksTools("git"))(
     expect(await state()).toEqual(["v2,k", 2]);
   },
 );
+
+test.skipIf(lacksTools("git"))("an update that drops the access list needs --yes", async () => {
+  await using server = new GitServer();
+  await using author = new ClusterNode("author");
+  await using reader = new ClusterNode("reader");
+  const mirror = server.create("mirror.git").url;
+  const closed = { name: "ledger", source: sourceOf("v1"), tables: '[cell.access]\nallow = ["teller"]\n' };
+  const [{ authority }] = await Promise.all([publish(author, closed, mirror), reader.up()]);
+  await reader.ok(["registry", "trust", "alice", authority, "--mirror", mirror]);
+  await reader.ok(["registry", "install", "ledger"]);
+  await publish(author, { name: "ledger", source: sourceOf("v2") }, mirror);
+
+  expect(await reader.cell(["registry", "install", "ledger"]))
+    .toMatchObject({ exit: 2, stderr: expect.stringContaining("opens to every caller") });
+  expect(await reader.ask<NamedRelease[]>("origins")).toMatchObject([{ origin: { release: 1 } }]);
+  await reader.ok(["registry", "install", "ledger", "--yes"]);
+  expect(await reader.call<string>("ledger", "seen")).toBe("v2,");
+});

@@ -14,7 +14,7 @@ export function delCommand(program: Program): AnyCommand {
     examples: [
       ["cell kv del color", "one key"],
       ["cell kv del --prefix tmp/", "all below tmp/"],
-      ["cell kv del --all", "every key"],
+      ["cell kv del --all", "every key but the agents' own"],
     ],
   })
     .argument("[key]", "the key", parseName)

@@ -8,12 +8,13 @@ import { followAnswer, isLocalAgent, reportUp } from "./node_target.ts";
 
 /**
  * Deploys packages from the registry to one node. The registry has planned them, and the agent takes all or none.
- * Returns the agent's previews and, except in a dry run, its answers.
+ * Returns the agent's previews and, except in a dry run, its answers. `confirm` may throw before anything changes.
  */
 export async function installReleases(
   context: Context,
   requests: InstallRequest[],
   options: ReleaseOptions,
+  confirm: () => Promise<void>,
 ): Promise<{ previews: DeployPreview[]; answers?: DeployAnswer[] }> {
   const { agent } = context;
   const packages = await Promise.all(
@@ -31,6 +32,7 @@ export async function installReleases(
   );
   const previews = known ?? [];
   if (options.dryRun) return { previews };
+  await confirm();
   const answers = await agent.install(requests);
   for (const answer of answers) await attribute(context, answer);
   for (const [index, answer] of answers.entries()) {
