@@ -124,7 +124,7 @@ async function expectMigrationUndone(node: ClusterNode, failing: "migration" | "
 
 async function expectLackingFileNamed(node: ClusterNode): Promise<void> {
   using locked = new Database(join(node.home, "data/orders/pages"));
-  locked.run("PRAGMA journal_mode = OFF; PRAGMA locking_mode = EXCLUSIVE; CREATE TABLE t (a)");
+  locked.run("PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; CREATE TABLE t (a)");
   await until(async () => {
     locked.run("INSERT INTO t VALUES (1)");
     return (await node.ok(["data", "orders"])).stdout.includes("lacks 1 file");
