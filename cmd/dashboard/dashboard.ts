@@ -40,11 +40,8 @@ async function show(access: DashboardAccess, json: true | undefined): Promise<vo
   await printLines([url]);
   const browser = browserPath();
   if (browser !== null) Bun.spawn([browser, url], { stdio: ["ignore", "ignore", "ignore"], detached: true }).unref();
-  say(
-    `${browser === null ? "Open this link in a browser" : "Opening this link"}. It works for ${
-      formatDuration(LINK_MS)
-    }.`,
-  );
+  const opening = browser === null ? "Open this link in a browser" : "Opening this link";
+  say(`${opening}. It works for ${formatDuration(LINK_MS)}.`);
 }
 
 /** The program that opens a URL; null on a machine without a desktop. */

@@ -14,8 +14,8 @@ export interface DashboardAccess {
 }
 
 /**
- * Makes a token for the dashboard of this node's gateway. Throws
- * FAILED_PRECONDITION if this node has no gateway that listens for HTTP.
+ * Makes a token for the dashboard of this node's gateway. Throws FAILED_PRECONDITION if this node has no gateway that
+ * listens for HTTP.
  */
 export async function grantDashboard(): Promise<DashboardAccess> {
   const listener = await askGatewayListener();

@@ -7,9 +7,6 @@ import { say } from "../terminal/stderr.ts";
 export function sayPrivateNames(sites: readonly HttpSite[]): void {
   const names = sites.flatMap(({ hosts, allowFrom }) => allowFrom === undefined ? hosts.filter(isPrivateName) : []);
   if (names.length === 0) return;
-  say(
-    `Only private addresses reach ${
-      nameList([...new Set(names)])
-    } at the public ports. [cell.http] allow_from changes that`,
-  );
+  const hosts = nameList([...new Set(names)]);
+  say(`Only private addresses reach ${hosts} at the public ports. [cell.http] allow_from changes that`);
 }

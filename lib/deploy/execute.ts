@@ -35,7 +35,8 @@ type Failures = ReadonlyMap<string, string>;
 
 /**
  * Runs the steps of a plan in order, looks at the result, and yields what happens. Throws the error of a failed step, or
- * `UndoneDeploy` if a release of an application fails. A service that keeps crashing fails the deploy too. No further step begins once the consumer has stopped.
+ * `UndoneDeploy` if a release of an application fails. A service that keeps crashing fails the deploy too.
+ * No further step begins once the consumer has stopped.
  */
 export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncGenerator<DeployEvent, void, void> {
   assert(!plan.options.dryRun, "the plan of a dry run is not executed");

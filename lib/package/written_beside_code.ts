@@ -21,13 +21,9 @@ export function assertNothingBesideCode(sha256: string): void {
   const names = written.map((file) => relative(folder, file)).sort();
   throw new CellError(
     "FAILED_PRECONDITION",
-    `deploying ${manifest.service}: the running release has written ${
-      abbreviatedList(names)
-    } beside its code, where the ` +
-      `next release would not find them. Move them from ${folder} to ${
-        dataDirectory(manifest.service)
-      }, and name them ` +
-      "in [cell] writable. --force leaves them behind",
+    `deploying ${manifest.service}: the running release has written ${abbreviatedList(names)} beside its code, ` +
+      `where the next release would not find them. Move them from ${folder} to ${dataDirectory(manifest.service)}, ` +
+      "and name them in [cell] writable. --force leaves them behind",
   );
 }
 

@@ -30,8 +30,8 @@ export interface SandboxAdviser {
 }
 
 /**
- * Returns an adviser that passes advice to `note` after the first error that the sandbox
- * may have caused. The system's own message, such as "no such file", would mislead the user.
+ * Returns an adviser that passes advice to `note` after the first error that the sandbox may have caused. The system's
+ * own message, such as "no such file", would mislead the user.
  */
 export function sandboxAdviser(worker: WorkerArguments, note: (line: string) => void): SandboxAdviser {
   const level = process.env[SANDBOX_VARIABLE];

@@ -23,9 +23,7 @@ export async function checkBuildVariables({ agent }: Context, { services, option
     if (lacking.length === 0) continue;
     throw new CellError(
       "FAILED_PRECONDITION",
-      `deploying ${service}: it has ${
-        nameList(lacking)
-      } from an earlier deploy, and its build has not got the value. ` +
+      `deploying ${service}: it has ${nameList(lacking)} from an earlier deploy, but the build lacked the value. ` +
         "Write it below [cell.env], or give it again with --env",
     );
   }

@@ -6,8 +6,8 @@ const TYPO_LENGTH_MIN = 5;
 
 /**
  * Throws INVALID_ARGUMENT if a key of `json` that is not declared differs from a declared and absent one only by letter case,
- * `_`, `-` or one mistyped letter. Other undeclared keys may come from another version. A misspelt key is a mistake: if `dryrun` were dropped,
- * the method would run without `dryRun`.
+ * `_`, `-` or one mistyped letter. Other undeclared keys may come from another version. A misspelt key is a mistake:
+ * if `dryrun` were dropped, the method would run without `dryRun`.
  */
 export function refuseMisspeltKeys(json: object, declared: readonly string[], path: string): void {
   const absent = declared.filter((name) => !Object.hasOwn(json, name));

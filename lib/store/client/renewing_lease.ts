@@ -34,8 +34,9 @@ export class RenewingLease {
   }
 
   /**
-   * Acquires a lease for the lock with this key prefix. Its TTL counts from the request, so a lease that was granted after a long wait has little time
-   * left; this then lets it expire and requests another. Throws DEADLINE_EXCEEDED if the store stays that slow.
+   * Acquires a lease for the lock with this key prefix. Its TTL counts from the request, so a lease that was granted
+   * after a long wait has little time left; this then lets it expire and requests another.
+   * Throws DEADLINE_EXCEEDED if the store stays that slow.
    */
   static async get(client: Pick<StoreClient, "ask">, prefix: string, ttlMs: number): Promise<RenewingLease> {
     for (let attempt = 1;; attempt++) {

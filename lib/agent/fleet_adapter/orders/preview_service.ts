@@ -81,12 +81,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       ...variables.warnings,
       ...forcedOverlapWarnings(before?.package, request),
     ];
-    return {
-      ...preview,
-      ...warnings.length > 0 && { warnings },
-
-      sandboxWarnings: [...sandbox?.warnings ?? []],
-    };
+    return { ...preview, ...warnings.length > 0 && { warnings }, sandboxWarnings: [...sandbox?.warnings ?? []] };
   }
 
   async previewRollback(service: string, to?: number): Promise<DeployPreview> {

@@ -172,7 +172,7 @@ export const NODE_KEYS = {
       default: true,
       option: "gateway --tokens",
       doc:
-        "Whether requests to a loopback address need a token, too. Without one, any proxy on the machine publishes all services.",
+        "Whether requests to a loopback address need a token, too. With `false`, any proxy on the machine publishes all services.",
     }),
     isPublic: key("gateway.public", BOOLEAN, {
       default: false,
