@@ -42,3 +42,19 @@ test.concurrent.each(TARGETS)(
     await machine.ok(["wait", "up", name]);
   },
 );
+
+test.concurrent.each(TARGETS)(
+  "a service that cannot start gets a path without a question: %s",
+  async (target, flags) => {
+    const name = `reading-${target}`;
+    const deploy = (capsid: string): string[] => [
+      ...deployOf(name, "cat /etc/shells && exec sleep 600", `[cell.capsid]\n${capsid}`),
+      ...flags,
+    ];
+    const advised = 'read = ["/etc/shells"]';
+    expect(await machine.cell(deploy(""))).toMatchObject({ exit: 1, stderr: expect.stringContaining(advised) });
+    await machine.ok(deploy(advised));
+    expect(await machine.cell(deploy('read = ["/etc"]')))
+      .toMatchObject({ exit: 2, stderr: expect.stringContaining("loosens capsid.read") });
+  },
+);

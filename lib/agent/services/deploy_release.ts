@@ -122,6 +122,7 @@ export async function previewDeploy(
     warnings: [...preview.warnings ?? [], ...warnings],
     sandboxWarnings: [...sandboxWarnings],
     isSwap: plan.action === "swapping",
+    isDown: local.supervisor.core.service(service)?.state === "down",
   };
 }
 

@@ -73,7 +73,7 @@ function reportChangesOf(
     ? "A deploy removes the deleted lines of [cell.env], and those that --unset-env names"
     : "The options and variables of a deploy replace all earlier ones";
   const ofRunning = answers.flatMap(({ preview }) =>
-    preview?.isNew === false ? lostProtections(service, preview.changes) : []
+    preview?.isNew === false ? lostProtections(service, questionedChanges(preview)) : []
   );
   report(context, "protection-lost", service, new Set(ofRunning));
   if (hasUnknown(named)) report(context, "guards-unknown", service, unknownGuardsWarning(service));
@@ -85,6 +85,14 @@ function reportChangesOf(
   }
   report(context, "preview-warning", service, new Set(ofAgents));
   if (isDryRun) report(context, "sandbox-weak", service, ofSandboxes);
+}
+
+/**
+ * Returns the changes that may need the user's consent. A service that is down may get further paths without it, as at
+ * its first deploy: the error of a service that crashes on a hidden path advises that very line.
+ */
+function questionedChanges({ changes, isDown }: DeployPreview): SettingChange[] {
+  return isDown ? changes.filter(({ key }) => key !== "capsid.read" && key !== "capsid.write") : changes;
 }
 
 /** Returns the changes that the agents have previewed, each one once. */

@@ -28,6 +28,8 @@ export interface DeployPreview {
   sandboxWarnings?: string[];
   /** For a deploy to one node, whether a new release would start beside the running one. */
   isSwap?: boolean;
+  /** For a deploy to one node, whether the service has failed there, so that no instance is up. */
+  isDown?: boolean;
   /** The name of the built-in role, if the service is one. */
   role?: string;
   /**
