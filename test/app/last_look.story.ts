@@ -79,6 +79,7 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     const line = 'volumes = ["/srv/notes"]';
     const first = await deploy("");
     expect(first).toContain(line);
+    expect(first).toContain("cell exec notes -- tar -xC /srv/notes <saved.tar");
     expect(first).toContain(": 200 (from port 80 of the image)");
     expect(await health()).toMatchObject({
       exit: 0,

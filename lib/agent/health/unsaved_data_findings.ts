@@ -66,11 +66,10 @@ function findingsOf(service: string, sha256: string, found: readonly UnsavedData
   );
   const line = `volumes = [${[...others, ...mountable].map((path) => JSON.stringify(path)).join(", ")}]`;
   return found.map(({ folder, file }) => {
+    const tar = (flag: string): string => `cell exec ${service} -- tar -${flag}C ${Bun.$.escape(folder)}`;
     const advice = mountable.includes(folder)
-      ? `A new volume starts without the present files, so save them first: cell exec ${service} -- tar -cC ${
-        Bun.$.escape(folder)
-      } . >saved.tar. ` +
-        `To keep such files from then on, write below [cell]: ${line}`
+      ? `A new volume starts without the present files, so save them first: ${tar("c")} . >saved.tar. ` +
+        `Then write below [cell]: ${line}. Deploy that with --yes, and bring the files back: ${tar("x")} <saved.tar`
       : `A volume at ${folder} would hide later versions of the program, so have it write into a folder of its own, ` +
         'and list that below [cell], as in volumes = ["/data"]';
     const text = `it has written ${file}, and no volume holds ${folder}, so the next release discards it. ${advice}`;

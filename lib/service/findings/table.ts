@@ -128,7 +128,7 @@ export const FINDING_RULES = {
     meaning:
       "An image has written a database or other data outside of its volumes. Its next release, or a move to another node, discards those files.",
     advice:
-      "Save the files with `cell exec SERVICE -- tar -cC FOLDER . >saved.tar`. Then add the folder to `[cell] volumes`, and deploy.",
+      "Save the files with `cell exec SERVICE -- tar -cC FOLDER . >saved.tar`. Then add the folder to `[cell] volumes`, deploy with `--yes`, and bring the files back with `cell exec SERVICE -- tar -xC FOLDER <saved.tar`.",
   },
   "network-off": {
     group: "node",
