@@ -20,6 +20,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "cmd/cli": ["test/docs", "test/service/operator_shell_session", "test/remote", "test/setup"],
   "cmd/cluster": ["test/cluster/commands", "test/cluster/join_tokens", "test/cluster/membership", "test/recipes"],
   "cmd/command": ["cmd/cli", "test/docs", "test/service/operator_shell_session"],
+  "cmd/dashboard": ["test/gateway/default_access", "test/remote"],
   "cmd/data": ["test/data", "test/recipes"],
   "cmd/deploy": DEPLOY_STORIES,
   "cmd/deploy_output": DEPLOY_STORIES,

@@ -53,6 +53,8 @@ function codesOf({ status }: OwnedBackup): string[] {
 
 test("the backup of an idle service is down as soon as its folder has vanished", async () => {
   const backup = await owner(1);
+  // A check that began before the folder vanished would stand in for the one below.
+  await backup.checkPlace();
   expect(codesOf(backup)).toEqual([]);
   renameSync(join(root, "place"), join(root, "away"));
   pass(2000);

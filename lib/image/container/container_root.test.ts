@@ -26,7 +26,7 @@ function readInRoot(options: Partial<RootOptions>, ...files: string[]): string {
     ...options,
   };
   const script = `import { mountRoot } from "./container_root.ts";
-  using root = await mountRoot(${JSON.stringify(all)});
+  const root = await mountRoot(${JSON.stringify(all)});
   for (const path of ${JSON.stringify(files)}) console.log(await Bun.file(root.path + path).text());`;
   const { stdout, stderr } = Bun.spawnSync(["unshare", "-rm", process.execPath, "-e", script], {
     cwd: import.meta.dir,

@@ -38,7 +38,9 @@ async function takeoverChanges(current: string, next: () => string): Promise<Dep
   const remoteNodes = { agentOf: () => ({ takeoverSettings: () => served.promise }) };
   const cluster = { answer() {}, networkFor: () => ({ remoteNodes }) } as never;
   const takeover = new TakeoverSettings(nodeWith(undefined), cluster, parts);
-  const editor = { check: () => Promise.resolve({ size: undefined, sizing: DEFAULT_SIZING }) };
+  const editor = {
+    check: () => Promise.resolve({ size: undefined, sizing: DEFAULT_SIZING, variables: { warnings: [] } }),
+  };
   const previews = new PreviewService(nodeWith(undefined), {} as never, { fleet, editor, takeover } as never);
   const { changes } = await previews.previewKeep({ service: "a", package: next(), mode: "deploy" });
   return changes.filter(({ key }) => key === "sandbox" || key === "access.allow");
