@@ -24,6 +24,18 @@ test("the password within a secret, and the part that a template takes, are hidd
   expect(withoutSecrets("a/b%40c-17 a/b@c-17 k7-quiet 5b1e0c77d2 app db")).toBe("*** *** *** *** app db");
 });
 
+test("the credentials of a JSON document are hidden after a program has parsed it, and its other fields are not", () => {
+  const account = {
+    project: "corner-shop",
+    private_key: "BEGIN\nQk9PS0tFRVBFUg\nEND\n",
+    db: { Password: 'r"4-tulip' },
+  };
+  hideSecrets({ ACCOUNT: JSON.stringify(account, null, 2) }, ["ACCOUNT"]);
+  expect(withoutSecrets(`${account.private_key}${account.db.Password}`)).toBe("BEGIN\n***\nEND\n***");
+  expect(withoutSecrets(JSON.stringify(account)))
+    .toBe('{"project":"corner-shop","private_key":"***\\n","db":{"Password":"***"}}');
+});
+
 test("a value of three characters garbles nothing", () => {
   hideSecrets({ DEBUG: "1", MODE: "off", EMPTY: "" }, ["DEBUG", "MODE", "EMPTY"]);
   expect(withoutSecrets("exited with code 1, off")).toBe("exited with code 1, off");

@@ -11,6 +11,8 @@ const LINE_LENGTH_MIN = 8;
 export const FORMS_MAX = 4096;
 /** Match the password in a URL, which may have an unescaped slash, and in a connection string or query. */
 const PASSWORDS = [/:\/\/[^\s:/@]*:(\S+)@/g, /(?:password|pwd|secret|token|key)=([^\s&;]+)/gi];
+/** Matches the string literal of a credential in a JSON document, such as the key of a service account. */
+const JSON_CREDENTIAL = /(?:pass|password|passphrase|pwd|secret|token|key|auth)"\s*:\s*("(?:[^"\\]|\\.)*")/gi;
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -44,11 +46,13 @@ export function withoutSecrets(text: string): string {
   return text;
 }
 
-/** A program that has parsed a secret may print its password alone. */
+/** A program that has parsed a secret may print its password or key alone. */
 function partsOf(value: string): string[] {
   const passwords = PASSWORDS.flatMap((pattern) => [...value.matchAll(pattern)].map((match) => match[1]!));
   const decoded = passwords.map((password) => orElse(() => decodeURIComponent(password), password));
-  return [value.trim(), ...passwords, ...decoded].filter(({ length }) => length >= VALUE_LENGTH_MIN);
+  const credentials = [...value.matchAll(JSON_CREDENTIAL)]
+    .map(([, literal]) => orElse((): string => JSON.parse(literal!), literal!).trim());
+  return [value.trim(), ...passwords, ...decoded, ...credentials].filter(({ length }) => length >= VALUE_LENGTH_MIN);
 }
 
 /** The spellings of a value in a log: line by line, in a JSON string, and as each usual encoder of URLs writes it. */
