@@ -89,6 +89,16 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     );
   });
 
+  test("loses the pid file of a killed program, which would refuse to start beside itself", async () => {
+    const script = "[ -e /www/httpd.pid ] && exit 1; echo $$ >/www/httpd.pid; exec httpd -f -p 80";
+    expect((await deploy("locked", `command = ["sh", "-c", "${script}"]`)).exit).toBe(0);
+    await inside("locked", "echo photo >/www/photo.jpg");
+    const [pid] = await node.pids("locked");
+    process.kill(pid!, "SIGKILL");
+    await node.untilInstances("locked", "a new process", ([one]) => one?.state === "up" && one.pid !== pid);
+    expect(await inside("locked", PHOTO)).toBe("photo\n");
+  });
+
   test("goes to the successor of the instance that stayed", async () => {
     expect((await deploy("many", "", "--instances", "3")).exit).toBe(0);
     await node.ok(["scale", "many", "1"]);

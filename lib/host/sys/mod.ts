@@ -110,6 +110,7 @@ export { refuseAmbientCapabilities, restrictBySeccomp, seccompFilter } from "./c
 export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
 export { displayPath } from "./files/display_path.ts";
 export { whyUnloadable } from "./files/unloadable_module_path.ts";
+export { pidFilesIn, removePidFilesBefore } from "./files/pid_files.ts";
 export { ownedFile } from "./files/owned_file.ts";
 export { collectBytes, readBoundedFile } from "./files/read_bounded.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";

@@ -30,7 +30,15 @@ import { killInRoot, signalJoined, signalNamed, signalProgram } from "./containe
 import { canTakeTerminal, joinProcesses, recordRunningContainer } from "./running_container.ts";
 import { mentionsUsers, userHint } from "./user_hint.ts";
 import { kernelFileOptions } from "./kernel_files.ts";
-import { changesIn, linkPlace, placesIn, recordStart, type Start, takePlace } from "./kept_files.ts";
+import {
+  changesIn,
+  linkPlace,
+  placesIn,
+  recordStart,
+  removeKeptPidFiles,
+  type Start,
+  takePlace,
+} from "./kept_files.ts";
 import { DEFAULT_PATH } from "../format/mod.ts";
 import { leadToWorker, type WorkerPorts } from "./peer_network.ts";
 
@@ -285,6 +293,11 @@ export class Container {
 
   #mountRoot(): Promise<RootView> {
     const { order: { root, scratchFolder, config, sidecars = {}, hostPaths }, settings } = this;
+    if (this.#kept !== undefined && !settings.isTask) {
+      for (const path of removeKeptPidFiles(this.#kept.changes)) {
+        this.log(`removed ${path}, which an earlier process has left`);
+      }
+    }
     return mountRoot({
       ...settings,
       imageRoot: root,

@@ -26,7 +26,7 @@ import {
 import { join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { jsonIfReadable, tryLockExclusive } from "../../host/sys/mod.ts";
+import { jsonIfReadable, removePidFilesBefore, tryLockExclusive } from "../../host/sys/mod.ts";
 
 /** Carries the result of `keptFolderName` among the variables of a release. The image does not get it. */
 export const KEPT_FOLDER_VARIABLE = "CELL_KEPT_FOLDER";
@@ -104,6 +104,14 @@ export function placeOf(scratchFolder: string): string | undefined {
  */
 export function renewPlace(scratchFolder: string): void {
   tolerating(["ENOENT"], () => utimesSync(join(scratchFolder, PLACE_LINK), new Date(), new Date()));
+}
+
+/**
+ * Removes the pid files of a root that is not mounted, and returns their paths in it. Each start has the same pids, so
+ * after a crash the program would find "itself" running, and never start again.
+ */
+export function removeKeptPidFiles(changes: string): string[] {
+  return removePidFilesBefore(join(changes, "upper"), Infinity).map((path) => `/${path}`);
 }
 
 /** The first and the latest start of a root. The files that a program writes while it starts are seldom data. */
