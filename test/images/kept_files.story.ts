@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { MockRegistry } from "../../lib/image/testing/mod.ts";
 import { NodeMachine } from "../agent/harness/mod.ts";
 import { type Finished, until } from "../harness/mod.ts";
 import { busyboxImage } from "./kit/mod.ts";
@@ -106,6 +107,18 @@ describe.skipIf(process.platform !== "linux" || lacksTools("bwrap", "busybox"))(
     await inside("many", "echo photo >/www/photo.jpg");
     await node.ok(["restart", "many"]);
     expect(await inside("many", PHOTO)).toBe("photo\n");
+  });
+
+  test("the volumes of a removed service get the newest image of a tag without a version only if asked", async () => {
+    using registry = new MockRegistry(join(node.folder, "image"));
+    const command = 'command = ["sh", "-c", "echo row >/data/rows; exec httpd -f -p 80"]';
+    node.write("db/cell.toml", `[cell]\nimage = "${registry.reference}"\n${command}\nvolumes = ["/data"]\n[cell.http]`);
+    const line = ["deploy", join(node.folder, "db"), "--observe", "0s"];
+    await node.ok(line);
+    await node.ok(["rm", "db", "--yes"]);
+    const refused = await node.cell(line);
+    expect([refused.exit, refused.stderr]).toEqual([2, expect.stringMatching(/data\/db.*newer image.*--pull/)]);
+    await node.ok([...line, "--pull"]);
   });
 
   test("is kept and asked about in an application", async () => {

@@ -60,6 +60,7 @@ export const FINDING_LEVELS = {
   "files-separate": "warning",
   "files-unmigrated": "warning",
   "guards-unknown": "warning",
+  "image-may-convert": "question",
   "load-rule-dropped": "note",
   "near-rule-dropped": "note",
   "no-preview": "note",

@@ -10,6 +10,7 @@ import { checkData } from "./data_consequences.ts";
 import { checkDeployOrder } from "./deploy_order.ts";
 import type { Draft } from "./draft.ts";
 import { checkEvents, checkOwnEvents } from "./event_compatibility.ts";
+import { checkFoundVolumes } from "./found_volumes.ts";
 import { checkHomeMajority } from "./home_majority.ts";
 import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
 import { checkJoining } from "./joining_services.ts";
@@ -78,6 +79,7 @@ const CHECKS: readonly Check[] = [
   { run: checkData, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkStopped, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkKeptImages, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkFoundVolumes, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkUnsavedData, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkUnappliedFiles, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkAppName, alone: [], inApp: ["previewed"] },
