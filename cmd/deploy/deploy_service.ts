@@ -15,7 +15,7 @@ import { environmentOf } from "../options/env_options.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
-import { confirmPlan } from "./confirm_plan.ts";
+import { confirmPlan } from "../deploy_output/confirm_plan.ts";
 import { deployContext } from "./deploy_context.ts";
 import { assertBounds, type DeployFlags } from "./deploy_options.ts";
 

@@ -2,7 +2,7 @@ import type { Context, DeployFinding, ReleaseOptions } from "../../lib/deploy/mo
 import { installReleases } from "../../lib/deploy/targets/mod.ts";
 import type { DeployReleases } from "../../lib/registry/mod.ts";
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
-import { confirmPlan } from "../deploy/confirm_plan.ts";
+import { confirmPlan } from "../deploy_output/confirm_plan.ts";
 import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
 
 type InstallerOptions = ReleaseOptions & PrintOptions & {

@@ -14,7 +14,7 @@ import { saySiteAddresses } from "../../deploy_output/site_addresses.ts";
 import { sayNextRuns } from "../../events/schedules.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
-import { confirmPlan } from "../confirm_plan.ts";
+import { confirmPlan } from "../../deploy_output/confirm_plan.ts";
 import { deployContext } from "../deploy_context.ts";
 import type { DeployFlags } from "../deploy_options.ts";
 import { rollbackCommand } from "./advised_commands.ts";
