@@ -1,4 +1,4 @@
-import { nameList } from "../../../lib/base/mod.ts";
+import { nameList, stageSuffix } from "../../../lib/base/mod.ts";
 import { losesBackupKey } from "../../../lib/deploy/rollout/mod.ts";
 import { retainSecrets } from "../../../lib/deploy/secrets/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../../lib/package/mod.ts";
@@ -37,7 +37,8 @@ export async function retainOrConfirm(
     "To avoid that, first start a node that cell secret ls names",
   ];
   const others = [...retained, ...lost, BACKUP_KEY_SECRET];
-  for (const service of services) {
+  // A stage is disposable, and scripts remove it.
+  for (const service of services.filter((name) => stageSuffix(name) === undefined)) {
     // A service whose secrets are unreadable has to stay removable.
     const secrets = await askForAdvice(`the secrets of ${service}`, agent.secrets(service)) ?? [];
     const names = secrets.map(({ name }) => name).filter((name) => !others.includes(name));
