@@ -201,4 +201,7 @@ test.concurrent("without a cell.toml, a deploy over an unreadable package may on
     exit: 1,
     stderr: expect.stringContaining("the package of the release before cannot be read"),
   });
+  // With a cell.toml, the user decides.
+  const { exit, stderr } = await machine.cell(deployOf("unread", source(3), "[cell]\n"));
+  expect([exit, stderr]).toEqual([2, expect.stringMatching(/may lose its protections.*add --yes/s)]);
 });

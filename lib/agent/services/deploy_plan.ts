@@ -167,7 +167,12 @@ async function refuseBreaking(
   const ofSpecies = active.filter(({ species }) => species === code.species);
   for (const { number, package: sha256 } of (ofSpecies.length > 0 ? ofSpecies : active).toReversed()) {
     if (sha256 === code.sha256) continue;
-    const changes: Change[] = compareServedSchemas(await schemaOf(sha256), code.schema);
+    const served = await schemaOf(sha256).catch((error) => {
+      // A lost package must not block the deploy that replaces it. The command asks, since its protections are unknown.
+      if (ofSpecies.length > 0) return code.schema;
+      throw error;
+    });
+    const changes: Change[] = compareServedSchemas(served, code.schema);
     const breaking = changes.filter(({ compatible }) => !compatible);
     if (breaking.length === 0) continue;
     const count = counted(breaking.length, "change breaks", "changes break");

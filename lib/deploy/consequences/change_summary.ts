@@ -76,8 +76,11 @@ function reportChangesOf(
     preview?.isNew === false ? lostProtections(service, questionedChanges(preview)) : []
   );
   report(context, "protection-lost", service, new Set(ofRunning));
-  if (hasUnknown(named)) report(context, "guards-unknown", service, unknownGuardsWarning(service));
-  else report(context, "volume-dropped", service, droppedVolumeWarnings(service, named));
+  if (!hasUnknown(named)) report(context, "volume-dropped", service, droppedVolumeWarnings(service, named));
+  // Deploying the same package again only repairs it.
+  else if (named.some(({ key }) => key === "package")) {
+    report(context, "protection-lost", service, unknownGuardsWarning(service));
+  }
   report(context, "settings-lost", service, warningsOf(service, named, why));
   if (changes.some(({ key }) => key === `${VARIABLE_PREFIX}*`)) {
     const text = `to keep the other variables of ${service}, deploy it from a node that runs it`;
@@ -204,5 +207,5 @@ export function guardWarnings(service: string, before?: ServiceGuards | null, af
 
 /** Returns the warning for replacing a release whose access list and sandbox are unknown. */
 export function unknownGuardsWarning(service: string): string {
-  return `${service} may lose [cell.access] and [cell.capsid]: the package of the release before cannot be read`;
+  return `${service} may lose its protections: the package of the release before cannot be read`;
 }

@@ -28,6 +28,6 @@ for (const commit of FIRST_RELEASES) {
 
     rmSync(join(node.home, "packages"), { recursive: true });
     node.write("bare/bank.ts", "export const balance = (): number => 3;");
-    expect((await node.ok(deploy)).stderr).toContain("bank may lose [cell.access]");
+    expect((await node.ok([...deploy, "--yes"])).stderr).toContain("bank may lose its protections");
   });
 }
