@@ -1,4 +1,5 @@
 import { holdsWithin, SECOND, succeeds, toCellError } from "../../base/mod.ts";
+import { processEntry } from "../../host/sys/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
 import { type Delivery, type EventCore, INTERRUPTED, type Outcome, type Party, plainOutcome } from "../core/mod.ts";
@@ -102,7 +103,7 @@ export class HandlerConnectionPool {
       ? isInterrupted
       : outcome.result === "failed" && stuckMs !== undefined;
     if (stillRuns) {
-      await holdsWithin(Infinity, () => this.#isClosed || !succeeds(() => process.kill(connection.pid, 0)));
+      await holdsWithin(Infinity, () => this.#isClosed || hasEnded(connection.pid));
     }
     if (isInterrupted) return INTERRUPTED;
     this.#guard.onOutcome(connection, delivery, outcome);
@@ -159,4 +160,9 @@ export class HandlerConnectionPool {
  */
 function mayFollowFromEnd({ result, code }: Outcome): boolean {
   return result === "crashed" || (result === "failed" && code !== "DEADLINE_EXCEEDED");
+}
+
+/** A worker that an earlier agent has started stays a zombie on a machine whose first process waits for no orphans. */
+function hasEnded(pid: number): boolean {
+  return !succeeds(() => process.kill(pid, 0)) || processEntry(pid)?.isZombie === true;
 }

@@ -4,7 +4,7 @@
  */
 import { sha256Of } from "../format/mod.ts";
 
-/** A value may be a password, and a fingerprint this short cannot confirm a guess. */
+/** A value may be a password, and one in 65,536 wrong guesses matches a fingerprint this short too. */
 const FINGERPRINT_DIGITS = 4;
 
 type Variables = { readonly [name: string]: string };

@@ -33,7 +33,7 @@ export interface DeployPreview {
   /** The name of the built-in role, if the service is one. */
   role?: string;
   /**
-   * For a built-in role, the boolean environment variables that the deploy would change from true to false or unset.
+   * For a built-in role, the boolean environment variables that the deploy would loosen: from true to unset or false, or from unset to false.
    */
   turnsOff?: string[];
   /** For a rollback, the earlier species, and the paths of its types that do not fit the present release's callers. */
