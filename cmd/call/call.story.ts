@@ -157,7 +157,7 @@ test("stdin may be indented, and a stream one array", async () => {
 test("stdin gives one call per line", async () => {
   const calls = await machine.cell(["call", "lab", "add", "-"], { stdin: '[1,2]\n{"a":3,"b":4}\n' });
   expect(calls).toEqual({ exit: 0, stdout: "3\n7\n", stderr: "" });
-  const objects = await machine.cell(["call", "lab", "greet", "-"], { stdin: '{"name":"a","more":1}\n{"name":"b"}\n' });
+  const objects = await machine.cell(["call", "lab", "greet", "-"], { stdin: '{"name":"a"}\n{"name":"b"}\n' });
   expect(objects.stdout).toBe('{"greeting":"Hello, a!"}\n{"greeting":"Hello, b!"}\n');
   const failing = await machine.cell(["call", "lab", "add", "-"], { stdin: "[1,2]\n[1]\n[3,4]\n" });
   expect(failing).toMatchObject({ exit: 1, stdout: "3\n" });

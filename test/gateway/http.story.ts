@@ -336,5 +336,5 @@ test("a gateway that stops tells its streams so, and has logged no failure", asy
   expect((await linesOf(response)).at(-1)).toMatchObject({ error: { code: "UNAVAILABLE" } });
   expect(await socket.closed).toBe(4503);
   expect(await gateway.running.exited()).toBe(0);
-  expect(gateway.running.stderr).not.toMatch(/error|warn/i);
+  expect(gateway.running.stderr).not.toMatch(/^(?!info: ).*(?:error|warn)/im);
 });

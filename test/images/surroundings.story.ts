@@ -41,10 +41,11 @@ describe.skipIf(isSkipped)("an image", () => {
     expect(await sh("conf", "stat -c %a /x /x/a /a; echo >>/a || echo >/x/b || echo no")).toBe("755\n640\n640\nno\n");
   });
 
-  test("with cron is told to be root", async () => {
+  test("with cron runs as root, or is told to", async () => {
     const settings = 'command = ["crond", "-f", "-c", "/tmp"]';
-    expect(await deploy("jobs", settings)).toContain('Write user = "root"');
-    expect(await deploy("jobs", `${settings}\nuser = "root"`)).not.toContain("starts cron");
+    expect(await deploy("jobs", `${settings}\nuser = "1000"`)).toContain('Write user = "root"');
+    expect(await deploy("jobs", settings)).not.toContain("starts cron");
+    expect(await sh("jobs", "id -u")).toBe("0\n");
   });
 
   test("with [cell.tcp] fails its check while it does not listen, and passes it without a connection", async () => {

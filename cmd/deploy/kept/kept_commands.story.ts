@@ -18,6 +18,7 @@ beforeAll(async () => {
   for (const name of NAMES) {
     Object.assign(cluster.agent(name).answers, {
       fleet,
+      sandboxes: () => [],
       kept: (service: string) => service === "hello" ? hello : null,
       keep: () => ({
         service: "hello",

@@ -7,7 +7,8 @@ import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { helloSource, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
-const FAILING = `${helloSource("bad")}throw new Error("cannot connect to " + process.env.MARK);\n`;
+/** It shows the secret in capitals, because the log hides the value itself. */
+const FAILING = `${helloSource("bad")}throw new Error("cannot connect to " + process.env.MARK?.toUpperCase());\n`;
 const QUICKLY = ["--name", "hello", "--observe", "100ms"];
 
 let cluster: TestCluster;
@@ -32,7 +33,7 @@ const keepOnAnn = (file: string) => ["deploy", file, "--keep", "1", "--where", "
 test("secrets that are set at once all wait, also after a first release has failed", async () => {
   await Promise.all(["A", "B", "MARK"].map((name) => ann.ask("setSecret", "hello", name, "Hunter2")));
   expect(await ann.cell(keepOnAnn("bad.ts")))
-    .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to Hunter2") });
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to HUNTER2") });
   await ann.ok(keepOnAnn("good.ts"));
   expect((await secretsAt(ann)).map(({ name }) => name).sort()).toEqual(["A", "B", "MARK"]);
 });
@@ -40,10 +41,10 @@ test("secrets that are set at once all wait, also after a first release has fail
 test("a failed deploy keeps the secret that was just changed, and its last lines stay on their node", async () => {
   await ann.ask("setSecret", "hello", "MARK", "Hunter3");
   expect(await ann.cell(["deploy", "bad.ts", ...QUICKLY]))
-    .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to Hunter3") });
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to HUNTER3") });
   expect(await ann.call<string>("hello", "greet")).toBe("is Hunter3");
   const kept = await untilKept(bob, ({ undone }) => undone?.release === 4, "the undone release");
-  expect(JSON.stringify(kept)).not.toContain("Hunter");
+  expect(JSON.stringify(kept)).not.toMatch(/hunter/i);
 });
 
 test("a deploy says that a node holds no copy of its package, and that node does not fetch one", async () => {
