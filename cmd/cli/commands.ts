@@ -212,15 +212,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../observe/top.ts"),
   },
   {
-    name: "dashboard",
-    group: "Services",
-    usage: "dashboard",
-    summary: "open the dashboard in a browser",
-    operands: [],
-    remote: "client",
-    load: () => import("../dashboard/dashboard.ts"),
-  },
-  {
     name: "exec",
     group: "Services",
     usage: "exec SERVICE -- CMD",
@@ -330,6 +321,15 @@ export const COMMANDS: readonly CommandEntry[] = [
     operands: [],
     remote: "server",
     load: () => import("../observe/health.ts"),
+  },
+  {
+    name: "dashboard",
+    group: "Node",
+    usage: "dashboard",
+    summary: "open the dashboard in a browser",
+    operands: [],
+    remote: "client",
+    load: () => import("../dashboard/dashboard.ts"),
   },
   {
     name: "init",

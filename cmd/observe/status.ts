@@ -47,8 +47,8 @@ export function command(): AnyCommand {
       [`cell status --json | jq -r '.services[].name'`, "only the names"],
     ],
     notes: "UP counts the instances that answer, WANTED those that `cell scale` asked for.\n" +
-      "A call starts an idle service. One on standby runs on another node, and a waiting\n" +
-      "one on none yet. A release in parentheses has not proved healthy yet.\n" +
+      "A call starts an idle service. One on standby runs on another node, and a\n" +
+      "waiting one on none yet. A release in parentheses has not proved healthy yet.\n" +
       "Exit code 3 when no agent runs. For the instances: `cell ps`.",
   })
     .option("-a, --all", "the cluster's kept services, their species, and its nodes")
