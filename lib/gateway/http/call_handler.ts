@@ -80,11 +80,11 @@ export class CallHandler {
     const { request } = asked;
     const target = await this.#targetOf(asked);
     const { method } = target;
-    // The method would run without the arguments in that body.
-    if (isBodyHidden(request)) throw refusal("INVALID_ARGUMENT", `a ${request.method} cannot have a body. Send a POST`);
     const isGet = request.method === "GET";
     if (isGet && request.headers.get("upgrade")?.toLowerCase() === "websocket") return this.#upgrade(asked, target);
     if (request.method !== "POST") assertGet(request, target);
+    // The method would run without the arguments in that body.
+    if (isBodyHidden(request)) throw refusal("INVALID_ARGUMENT", `a ${request.method} cannot have a body. Send a POST`);
     if (method.resultStream || takesStream(method)) return await this.#stream(asked, target);
     try {
       const body = request.method === "POST" ? await this.#bodies.text(request) : "";
