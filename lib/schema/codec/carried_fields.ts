@@ -21,7 +21,7 @@ export const CARRIED = Symbol.for("cell.carried");
 /** Entries of a MessagePack map, each as its key and its value. */
 export type Entries = readonly Uint8Array[];
 
-/** The unknown fields of one record. They are private, so that a log or a deep comparison sees an empty object. */
+/** The unknown fields of one record. They are private, so that neither a log nor a deep comparison sees them. */
 export class CarriedFields {
   readonly #service: string;
   readonly #bytes: Uint8Array;
@@ -32,6 +32,11 @@ export class CarriedFields {
     for (let at = 0; at < ranges.length; at += 2) runs.push(copyBytes(message, ranges[at]!, ranges[at + 1]!));
     this.#service = service;
     this.#bytes = runs.length === 1 ? runs[0]! : Buffer.concat(runs);
+  }
+
+  /** The text that `console.log` prints for these fields. */
+  [Symbol.for("nodejs.util.inspect.custom")](): string {
+    return "(fields of a newer release)";
   }
 
   /**

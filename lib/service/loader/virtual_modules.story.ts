@@ -200,7 +200,9 @@ no service named clock is running here. Nothing is running here: start it with c
     "hour: 12, minute: 5",
   );
   const second = await program.serve(home, home.write("v2/clock.ts", wider));
-  expect((await program.run(home, script)).stdout).toContain('zone: "UTC",\n  hour: 12,\n}');
+  expect((await program.run(home, script)).stdout).toContain(
+    'zone: "UTC",\n  hour: 12,\n  [Symbol(cell.carried)]: (fields of a newer release),\n}',
+  );
   second.signal("SIGTERM");
   await second.exited();
   // One that takes something else does not.

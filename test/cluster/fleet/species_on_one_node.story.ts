@@ -36,7 +36,7 @@ test("old species stay through an undo, a stop and a rollback, and what cannot b
   await ann.ok(["stop", "hello"]);
   await ann.ok(["restart", "hello"]);
   expect([await ann.call<string>("front", "ask"), await ann.call<number>("hello", "greet")]).toEqual(["old", 2]);
-  await ann.ok(["rollback", "hello"]);
+  await ann.ok(["rollback", "hello", "--yes"]);
   expect(await oldReleases()).toEqual([2]);
   expect(await ann.call<string>("hello", "greet")).toBe("old");
 }, 5 * MINUTE);
