@@ -528,6 +528,7 @@ test("a connection that is lost while something is asked through it is an error 
 });
 
 test("deploy --on sends the package there and follows it there", async () => {
+  cluster.agent("vps").answers.sandboxes = () => [];
   const deployed = await cluster.cell(["deploy", "hello.ts", "-i", "2", "--on", "vps"]);
   expect(deployed).toMatchObject({ exit: 0, stdout: "" });
   expect(deployed.stderr).toContain("sending hello to vps\n");

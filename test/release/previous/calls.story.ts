@@ -53,8 +53,10 @@ for (const commit of RELEASED_COMMITS) {
     test.concurrent("understand each other's commands, and one takes the place of the other while services run", async () => {
       await using cluster = TestCluster.ofHomes(1);
       const [node] = cluster.nodes as [ClusterNode];
-      const manage = async () => {
-        await node.deploy("managed", ECHO, ["--instances", "2"]);
+      // 5e40779 has no sandbox.
+      node.write("bare/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
+      const manage = async (folder: string) => {
+        await node.deploy(`${folder}/managed`, ECHO, ["--instances", "2"]);
         await node.ok(["restart", "managed"]);
         expect((await node.json<unknown[]>(["ps", "managed", "--json"])).length).toBe(2);
         await node.ok(["logs", "managed"]);
@@ -64,14 +66,14 @@ for (const commit of RELEASED_COMMITS) {
       await node.up();
       await node.deploy("kept", ECHO);
       node.command = COMMAND;
-      await manage();
+      await manage("bare");
 
       install(node, BINARY);
       // The old agent starts a worker of the new version.
-      await node.deploy("between", ECHO);
+      await node.deploy("bare/between", ECHO);
       await IN_PLACE.run(node);
       node.command = released;
-      await manage();
+      await manage(".");
       for (const service of ["kept", "between"]) await callOver(["shm"], node, service);
     });
 
