@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { COMMAND_SERVICE, MS, setBounded } from "../../base/mod.ts";
+import { COMMAND_SERVICE, MS, SECOND, setBounded } from "../../base/mod.ts";
 import { home, NUCLEUS, serviceOfProcess, visitMarkFile } from "../../host/home/mod.ts";
 import { SANDBOXES_FOLDER, type StoredSandbox, storedSandboxes } from "../../host/sandbox/mod.ts";
 import { allPids, effectiveUserId, environmentOf, socketsOf } from "../../host/sys/mod.ts";
@@ -18,6 +18,8 @@ const SETTLED_MS = 50 * MS;
 const CHECK_EVERY_MS = 1 * MS;
 /** The maximum number of loopback connections for which the gateway caches which service opened them. */
 const CONNECTIONS_MAX = 4096;
+/** How long the list of a client's sockets is relied on. The kernel does not use an inode number again that soon. */
+const LISTING_MS = 1 * SECOND;
 /**
  * The id of the root control group. It does not identify a socket's process: before Linux 5.15, every socket reports it
  * once `net_cls` is in use.
@@ -43,7 +45,7 @@ export class LocalServices {
    */
   readonly #grants = new Map<string, Grant>();
   /** The process of the last connection. It is checked first, because a client often connects repeatedly. */
-  #lastPid: number | undefined;
+  #last: { pid: number; service: string; sockets: ReadonlySet<string>; listedAtMs: number } | undefined;
 
   /**
    * Returns the rights of the confined service that sent a request; undefined for any other client. Throws
@@ -87,14 +89,18 @@ export class LocalServices {
     if (isKnown && groups.every((id) => id !== undefined && id !== controlGroupId)) {
       return COMMAND_SERVICE;
     }
+    // One listing serves a burst of connections. A listing for each would take time with the square of their number.
+    const last = this.#last;
+    if (last?.sockets.has(String(inode)) && performance.now() - last.listedAtMs < LISTING_MS) return last.service;
     for (const pid of this.#candidates()) {
-      if (!socketsOf(pid).includes(String(inode))) continue;
+      const sockets = new Set(socketsOf(pid));
+      if (!sockets.has(String(inode))) continue;
       const service = serviceOfProcess(pid);
       if (service === NUCLEUS && existsSync(visitMarkFile(inode))) return COMMAND_SERVICE;
       // Keep searching: the agent may hold a socket only because a worker has passed it on.
       if (service === NUCLEUS) continue;
       if (service === undefined) break;
-      this.#lastPid = pid;
+      this.#last = { pid, service, sockets, listedAtMs: performance.now() };
       return service;
     }
     throw unknownClient();
@@ -102,7 +108,7 @@ export class LocalServices {
 
   /** Yields the pids to check: the last client, then the highest pids first. */
   *#candidates(): Generator<number> {
-    if (this.#lastPid !== undefined) yield this.#lastPid;
+    if (this.#last !== undefined) yield this.#last.pid;
     yield* allPids().sort((one, other) => other - one);
   }
 }
