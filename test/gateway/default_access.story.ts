@@ -27,7 +27,8 @@ async function statusAt(path: string, headers: Record<string, string> = {}, meth
 
 test("loopback gets no method, log, metric or catalog without a token", async () => {
   expect(await statusAt("/stock/count", {}, "POST")).toBe(401);
-  expect(await statusAt("/count", { host: "stock" }, "POST")).toBe(401);
+  // The gateway refuses a Host with 403 until the agent has told it of that service.
+  await until(async () => await statusAt("/count", { host: "stock" }, "POST") === 401, "the gateway to know stock");
   for (const path of ["/metrics", "/openapi.json", "/sd/prometheus", "/_cell/live", "/_cell/logs", "/_cell/traces"]) {
     expect(await statusAt(path), path).toBe(401);
   }
@@ -46,7 +47,7 @@ test("a site is open only at its hosts, and a deploy can still try its internal 
   pi.write("wiki/cell.toml", '[cell.http]\nstatic = "."\nhosts = ["wiki.localhost"]\n');
   await pi.ok(["deploy", "wiki", "--observe=0s"]);
   await until(async () => await statusAt("/", { host: "wiki.localhost" }) === 200, "the published name");
-  expect(await statusAt("/", { host: "wiki" })).toBe(401);
+  await until(async () => await statusAt("/", { host: "wiki" }) === 401, "the gateway to know wiki");
 });
 
 test("cell dashboard gives the browser a link whose token observes, calls and expires", async () => {
