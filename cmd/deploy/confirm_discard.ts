@@ -1,5 +1,5 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { discardedFiles, type Looked, replacesContainer } from "../../lib/deploy/look/mod.ts";
+import { discardedFiles, type Looked, replacesContainer } from "../../lib/deploy/verification/mod.ts";
 import { type Context, report } from "../../lib/deploy/model/mod.ts";
 import { confirm } from "../terminal/confirm.ts";
 

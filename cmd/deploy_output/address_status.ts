@@ -1,5 +1,5 @@
 import { mapConcurrent, OutcomeError, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { askLooks } from "../../lib/deploy/look/mod.ts";
+import { askLooks } from "../../lib/deploy/verification/mod.ts";
 import type { HttpSite, SiteAnswer, SiteVisit } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, findKept, ignoreOlderServer } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";

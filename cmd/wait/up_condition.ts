@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
-import { askLooks } from "../../lib/deploy/look/mod.ts";
+import { askLooks } from "../../lib/deploy/verification/mod.ts";
 import type { KeptService, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, findKept, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";

@@ -38,8 +38,8 @@
  *     history/        records what the node does and sees, for `cell history`
  *     api/            the handlers of the agent's RPC methods
  *     ownership/      decides, without I/O, whether this node may run a service and own its data
- *     data_adapter/   ties that decision to the copies on disk, the store and the other nodes
- *     fleet_adapter/  ties the fleet to the supervisor
+ *     copies/         ties that decision to the copies on disk, the store and the other nodes
+ *     orchestration/  ties the fleet to the supervisor
  *     cluster_backup/ backs the cluster up to a bucket or folder, and restores a node from there
  *     open_adapter/   ties the open network to the agent
  *     upgrade/        replaces the binary, and rolls the node back if that fails

@@ -1,7 +1,7 @@
 import { assert, nameList } from "../base/mod.ts";
 import { type AppLock, failuresOf, keepAsItRuns, membersOf, restoreSteps } from "./app/mod.ts";
 import { reportLastingMigration } from "./consequences/mod.ts";
-import { HeldResults, lookAtDeploy } from "./look/mod.ts";
+import { HeldResults, lookAtDeploy } from "./verification/mod.ts";
 import {
   type Context,
   type DeployContext,

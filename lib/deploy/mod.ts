@@ -32,7 +32,7 @@
  *     images/        pins a container image, and brings it onto the nodes
  *     packages/      builds and uploads a package, and makes the request for it
  *     targets/       previews and releases on one node, on all nodes, or in the cluster
- *     look/          asks the nodes for crashes, and for data outside of volumes
+ *     verification/  asks the nodes for crashes, and for data outside of volumes
  *     app/           an application's scope and lock; restores its services, removes its stages
  *     secrets/       an application's generated secrets
  *     planner/       the checks, and the steps

@@ -1,7 +1,7 @@
 import { counted, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { enterApp } from "../../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
-import { LOOK_CODES } from "../../../lib/deploy/look/mod.ts";
+import { LOOK_CODES } from "../../../lib/deploy/verification/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
 import { publicPortsOf } from "../../../lib/package/mod.ts";
 import type { DeployContext, DeployFinding, DeployOptions } from "../../../lib/deploy/model/mod.ts";

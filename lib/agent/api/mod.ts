@@ -4,7 +4,7 @@
  * `AgentService` answers commands and workers about the services of this node. `RegistryInstallService` installs
  * packages of the registry, `ScalingService` answers the methods about scaling by load, and `ServiceTrustService` tells
  * the store which callers are untrusted. Every other method is answered by the part that does its work, such as
- * `lib/agent/fleet_adapter` or `lib/agent/tasks`. `lib/agent/daemon` puts them together.
+ * `lib/agent/orchestration` or `lib/agent/tasks`. `lib/agent/daemon` puts them together.
  */
 export { type AgentProcess, AgentService } from "./agent_service.ts";
 export { RegistryInstallService } from "./registry_install_service.ts";

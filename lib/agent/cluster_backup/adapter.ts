@@ -5,7 +5,7 @@ import type { Storage } from "../../data/backup/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import type { BackupPlace } from "../data_adapter/mod.ts";
+import type { BackupPlace } from "../copies/mod.ts";
 import { type Announcement, announcementOf } from "./announcement.ts";
 import type { BackupNode, BackupNodeOptions } from "./backup_node.ts";
 import { LOST_WRITER_PROBLEM, lostWriterOf, noteRemovals } from "./lost_writer.ts";

@@ -7,7 +7,7 @@ import type { InstanceStatus } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { nameOwners } from "../../host/home/mod.ts";
-import { DataLeases } from "../data_adapter/mod.ts";
+import { DataLeases } from "../copies/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
 import type { Agent } from "./agent.ts";

@@ -3,7 +3,7 @@ import type { Cluster } from "../../cluster/mod.ts";
 import type { FeedSource } from "../../gateway/feed/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { GatewayFeedApi, GatewayReport, GatewayUpdate } from "../../service/agent_api/mod.ts";
-import type { FleetWiring } from "../fleet_adapter/mod.ts";
+import type { FleetWiring } from "../orchestration/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { DomainsAdapter } from "./domains_adapter.ts";
 

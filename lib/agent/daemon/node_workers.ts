@@ -1,6 +1,6 @@
 import { answerWithin, holdsWithin, stopBudget } from "../../base/mod.ts";
 import { type Claim, home } from "../../host/home/mod.ts";
-import type { DataLeases } from "../data_adapter/mod.ts";
+import type { DataLeases } from "../copies/mod.ts";
 import { longestDrainMs, reapInheritedChildren, sweepSandboxes } from "../process/mod.ts";
 import { findWorkers, type Supervisor } from "../supervisor/mod.ts";
 import { isResumed } from "./binary_upgrade.ts";

@@ -2,7 +2,7 @@ import { answerWithin, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import type { GatewaySettings } from "../../host/home/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
-import type { FleetWiring } from "../fleet_adapter/mod.ts";
+import type { FleetWiring } from "../orchestration/mod.ts";
 import { type LocalServices, runsOtherProgram } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";

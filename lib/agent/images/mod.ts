@@ -9,7 +9,7 @@
  * - A deploy, before it changes anything. So a bad image leaves the old release serving.
  * - The supervisor, for a release whose image is missing (`image_waits.ts`), as after a restore. The release waits as
  *   it does for `before_release`, so the pull does not count against `start_timeout`.
- * - The fleet, on a node that may have to take over (`fleet_adapter/images`).
+ * - The fleet, on a node that may have to take over (`orchestration/images`).
  *
  * **Turned down.** Layers inside the package: an image exceeds its limits, and each platform has other layers. A pull
  * by the worker: its sandbox would need the login and write access to all images.

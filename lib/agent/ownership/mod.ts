@@ -18,7 +18,7 @@
  * On a cluster of one, a service without data needs its lease only once, and again before a join (`lone_node.ts`).
  *
  * `decide` (`decision.ts`) has these rules as a function of plain facts, with one case for each `Mode`. `Ownership`
- * collects the facts after each change, and passes the decision on. `../data_adapter` connects it to the agent.
+ * collects the facts after each change, and passes the decision on. `../copies` connects it to the agent.
  *
  * **Invariants**, checked in one simulation with the real `FleetCore`, `LeaseRenewer` and `Replica` (`testing/`). Only
  * `cell data takeover` may break the first two. It begins a second history, and both are kept.

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
-import { discardedFiles, lookedOf, replacesContainer } from "../look/mod.ts";
+import { discardedFiles, lookedOf, replacesContainer } from "../verification/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";

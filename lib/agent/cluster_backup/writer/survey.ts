@@ -12,7 +12,7 @@ import {
 } from "../../../package/mod.ts";
 import type { Member } from "../../../service/agent_api/mod.ts";
 import { STORE } from "../../../store/client/mod.ts";
-import { hasData } from "../../fleet_adapter/mod.ts";
+import { hasData } from "../../orchestration/mod.ts";
 import { blobsOf } from "../../backup/mod.ts";
 import { neededReleases } from "../../state/mod.ts";
 import { hostFoldersOf } from "../host_folders.ts";

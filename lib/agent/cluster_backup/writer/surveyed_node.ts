@@ -1,5 +1,5 @@
 import type { Cluster } from "../../../cluster/mod.ts";
-import type { FleetWiring } from "../../fleet_adapter/mod.ts";
+import type { FleetWiring } from "../../orchestration/mod.ts";
 import type { NodeImages } from "../../images/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 

@@ -5,7 +5,7 @@ import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { packageManifest, programSettings } from "../../../package/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { AppMember, AppsApi, KeepAnswer, PackagedApp, ServiceImports } from "../../../service/agent_api/mod.ts";
-import type { DataLeases } from "../../data_adapter/mod.ts";
+import type { DataLeases } from "../../copies/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import { AppLeases, holdLock, type LeaseClaim } from "./app_locks.ts";
 import type { SecretsParts } from "../secrets/secrets_service.ts";

@@ -6,7 +6,7 @@ import type { Fleet } from "../../../fleet/mod.ts";
 import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
-import type { DataLeases } from "../../data_adapter/mod.ts";
+import type { DataLeases } from "../../copies/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 
 /** The longest wait for the processes of a removed service. */

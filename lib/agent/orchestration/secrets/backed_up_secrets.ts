@@ -1,7 +1,7 @@
 import { answerWithin, MINUTE, orElse, SECOND, toCellError } from "../../../base/mod.ts";
 import type { ArtifactSet } from "../../../fleet/artifacts/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
-import type { SecretsSource } from "../../data_adapter/mod.ts";
+import type { SecretsSource } from "../../copies/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { SecretsParts } from "./secrets_service.ts";
 
