@@ -1,12 +1,6 @@
 import { counted, onNode, onOption, UsageError } from "../../lib/base/mod.ts";
 import { boundsText } from "../../lib/deploy/consequences/mod.ts";
-import {
-  attribute,
-  callScalingRpc,
-  decommissionRole,
-  followProgress,
-  meansCluster,
-} from "../../lib/deploy/rollout/mod.ts";
+import { attribute, decommissionRole, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { STOPPED_NOTE } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -77,24 +71,20 @@ async function scale(
 
 async function explain(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
   await using agent = await connectToAgent({ node: on });
-  const report = await sayingWhere(
-    service,
-    on,
-    () => callScalingRpc(`asking how ${service} scales`, () => agent.scaling(service)),
-  );
+  const report = await sayingWhere(service, on, () => agent.scaling(service));
   await (isJson ? printJson(report) : printLines(scalingLines(report, stdoutStyle(), new Date())));
 }
 
 async function free(service: string, on: string | undefined, isJson: boolean | undefined): Promise<void> {
   await using agent = await connectToAgent({ node: on });
-  await sayingWhere(service, on, () => callScalingRpc(`scaling ${service}`, () => agent.scaleByLoad(service)));
+  await sayingWhere(service, on, () => agent.scaleByLoad(service));
   const report = await agent.scaling(service);
   if (isJson) await printJson(report);
   say(`${service} follows its load${onNode(on)}: ${boundsText(report)}`);
   if (report.notes.includes(STOPPED_NOTE)) say(`It stays stopped. To start it: cell restart ${service}${onOption(on)}`);
 }
 
-/** Tells the user if the replica count no longer follows the load. Older agents have no autoscaling and no report. */
+/** Tells the user if the replica count no longer follows the load. */
 async function tellIfFixed(agent: AgentClient, service: string, on: string | undefined): Promise<void> {
   const report = await agent.scaling(service).catch(() => undefined);
   if (report?.mode === "fixed") {

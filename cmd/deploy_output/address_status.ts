@@ -1,7 +1,7 @@
 import { mapConcurrent, OutcomeError, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { askLooks } from "../../lib/deploy/verification/mod.ts";
 import type { HttpSite, SiteAnswer, SiteVisit } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, findKept, ignoreOlderServer } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, findKept } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -33,10 +33,10 @@ export async function sayAddressStatus(
     ? kept.wanted === 0
     : (await agent.status()).services.some(({ name, state }) => name === service && state === "idle");
   if (isAsleep) return say(`${service} sleeps, so its addresses were not tried`);
-  const visit = ({ host, path, listener }: Address): Promise<SiteAnswer | string | undefined> =>
-    gateway.visitSite({ service, host, path, listener }).catch(ignoreOlderServer)
+  const visit = ({ host, path, listener }: Address): Promise<SiteAnswer | string> =>
+    gateway.visitSite({ service, host, path, listener })
       .catch((error: unknown) => toCellError(error).message);
-  const isSettled = (answer: SiteAnswer | string | undefined): boolean =>
+  const isSettled = (answer: SiteAnswer | string): boolean =>
     typeof answer !== "object" || ![502, 503].includes(answer.status);
   const visitUntilSettled = (address: Address) =>
     pollWithin(SETTLE_MS_MAX, () => visit(address), isSettled, { intervalMs: SETTLE_MS_MAX / 6 });
@@ -48,7 +48,6 @@ export async function sayAddressStatus(
   const ofImage = port === undefined ? "" : ` (from port ${port} of the image)`;
   for (const [index, answer] of answers.entries()) {
     const { url } = addresses[index]!;
-    if (answer === undefined) continue;
     if (typeof answer === "string") warn([`GET ${url}: ${answer}`]);
     else if (answer.status >= 500) warn([`GET ${url}: ${answer.status}${ofImage}`]);
     else if (answer.status === 404 && allowFrom) say(`GET ${url}: 404, as for any visitor outside allow_from`);

@@ -1,6 +1,5 @@
 import { nameList, SECOND } from "../../lib/base/mod.ts";
 import type { PublicNodeStatus, TcpPortState } from "../../lib/service/agent_api/mod.ts";
-import { ignoreOlderServer } from "../../lib/service/agent_client/mod.ts";
 import { GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -22,18 +21,16 @@ export async function sayPortAddresses(service: string, ports: readonly number[]
   }
   const stateAt = ({ gateway }: PublicNodeStatus, port: number): TcpPortState | undefined =>
     gateway.tcpPorts?.find((one) => one.port === port && one.service === service);
-  await nodes.until((status) => !status.gateway.tcpPorts || ports.every((port) => stateAt(status, port)), OPEN_MS_MAX);
+  await nodes.until((status) => ports.every((port) => stateAt(status, port)), OPEN_MS_MAX);
   for (const { agent, status } of nodes.nodes) {
     for (const port of ports) {
       const before = stateAt(status, port)?.problem;
-      if (!before || !await agent.retryPort(port).catch(ignoreOlderServer)) continue;
+      if (!before || !await agent.retryPort(port)) continue;
       await nodes.until((now) => now.node !== status.node || stateAt(now, port)?.problem !== before, OPEN_MS_MAX);
     }
   }
   for (const { status } of nodes.nodes) {
-    const unknown = status.gateway.tcpPorts === undefined
-      ? "that node runs a cell that is too old for [cell.ports]. Upgrade it"
-      : `that node has not heard that it belongs to ${service} yet`;
+    const unknown = `that node has not heard that it belongs to ${service} yet`;
     for (const port of ports) {
       const { problem = unknown } = stateAt(status, port) ?? {};
       if (problem === null) say(`TCP port ${port} of ${status.node} is open, and leads to ${service}`);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { isLocalName, SECOND } from "../../lib/base/mod.ts";
 import type { Domain, HttpSite, PublicGateway } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
@@ -71,7 +71,7 @@ export async function sayPublicPorts(agent: AgentClient, isHere: boolean): Promi
       `${status.node} is public at ports ${httpPort} and ${httpsPort}. cell domains shows its hosts and certificates`,
     );
   }
-  sayPrivateNames(await askForAdvice("the sites", unlessTooOld(agent.sites())) ?? []);
+  sayPrivateNames(await askForAdvice("the sites", agent.sites()) ?? []);
   if (isHere && acmeCa !== null && !existsSync(acmeCa)) {
     warn([`orders will fail: acme_ca names ${acmeCa}, which does not exist`]);
   }

@@ -3,7 +3,7 @@ import { type AgentClient, answeringMembers, askFleet, askNodes } from "../../li
 import { nameList, SECOND } from "../../lib/base/mod.ts";
 import { type Check, type Finding, ok, warn } from "../../lib/agent/doctor/mod.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "../observe/mixed_releases.ts";
-import { refusedText, tooOldText } from "../observe/fleet_status_lines.ts";
+import { refusedText } from "../observe/fleet_status_lines.ts";
 import { tryAgent } from "../options/optional_agent.ts";
 
 /** The timeout for the agent's answer. Another check reports an unresponsive agent. */
@@ -45,9 +45,7 @@ function examinePresets(nodes: readonly FleetNode[]): Finding {
 function examineKept(fleet: FleetStatus): Finding {
   const troubled = fleet.services.filter(({ problems }) => problems.length > 0).map(({ name }) => name);
   if (troubled.length > 0) return warn(`not as asked for: ${nameList(troubled)}`, "`cell health --all` says why");
-  const tooOld = tooOldText(fleet);
   const refused = refusedText(fleet);
-  if (tooOld !== undefined) return warn(tooOld, "install this binary there, then `cell restart nucleus --on NODE`");
   if (refused !== undefined) return warn(refused, "compare the clocks and versions of the nodes");
   return ok(fleet.services.length === 0 ? "none" : `${fleet.services.length}, as asked for`);
 }

@@ -1,7 +1,7 @@
 /** `cell logs --access`: the access logs of a service at all gateways, merged. */
 import { CellError, didYouMean, jsonText, NOT_REACHABLE, toCellError } from "../../lib/base/mod.ts";
 import { accessLogName, LINES_MAX, parseAccess } from "../../lib/host/logs/mod.ts";
-import { connectToAgent, otherNodesWith, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, otherNodesWith } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { say } from "../terminal/stderr.ts";
@@ -22,7 +22,7 @@ export async function printAccessLog(query: LogSelection, on: string | undefined
   await using agent = await connectToAgent();
   const own = (await agent.members()).find(({ isSelf }) => isSelf)!.name;
   const nodes = on === undefined ? [own, ...await otherNodesWith(GATEWAY)] : [on];
-  const sites = [GATEWAY, ...(await unlessTooOld(agent.sites()) ?? []).map(({ service }) => service)];
+  const sites = [GATEWAY, ...(await agent.sites()).map(({ service }) => service)];
   if (query.follow) assertSite(query.service, sites);
   const absent = on === undefined ? (await absentPublicNodes(agent)).filter((node) => !nodes.includes(node)) : [];
   reportGaps(absent.map((node) => `the requests at node ${node} are missing: it is off, or ${NOT_REACHABLE}`));
@@ -41,8 +41,7 @@ export async function printAccessLog(query: LogSelection, on: string | undefined
   await Promise.all(nodes.map((node) =>
     read(node).catch((thrown: unknown) => {
       const error = toCellError(thrown);
-      // An older agent refuses the name of an access log. It has no public listeners either.
-      if (error.code === "INVALID_ARGUMENT" || aborted.aborted) return;
+      if (aborted.aborted) return;
       if (nodes.length === 1) throw error;
       errors.push(error);
       reportGaps([`the requests at node ${node} are missing: ${error.message}`]);

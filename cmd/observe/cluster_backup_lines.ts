@@ -1,6 +1,6 @@
 import { answerWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { ClusterBackupStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToOwner, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToOwner, findKept } from "../../lib/service/agent_client/mod.ts";
 import { localTime } from "../options/time.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 
@@ -19,15 +19,12 @@ export interface BackupReport extends ClusterBackupStatus {
   readonly data: readonly DataProgress[];
 }
 
-/**
- * Null if the cluster has no backup, and undefined for an agent that is too old for one. `onGaps` hears of each service
- * whose owner does not answer.
- */
+/** Null if the cluster has no backup. `onGaps` hears of each service whose owner does not answer. */
 export async function askBackup(
   agent: AgentClient,
   onGaps?: (gaps: string[]) => void,
-): Promise<BackupReport | null | undefined> {
-  const status = await unlessTooOld(agent.clusterBackup());
+): Promise<BackupReport | null> {
+  const status = await agent.clusterBackup();
   if (!status) return status;
   const data = await Promise.all((status.written?.services ?? []).map(async (service) => {
     if ((await findKept(agent, service))?.isStopped) return [];

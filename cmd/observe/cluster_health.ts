@@ -12,10 +12,8 @@ import {
   askFleet,
   askNodes,
   type NodeAnswer,
-  unlessTooOld,
 } from "../../lib/service/agent_client/mod.ts";
 import {
-  askOlderAgent,
   type FindingCode,
   healthOf,
   isInHealth,
@@ -26,7 +24,7 @@ import {
 } from "../../lib/service/findings/mod.ts";
 import type { HealthReport } from "./health_report.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "./mixed_releases.ts";
-import { refusedText, tooOldText } from "./fleet_status_lines.ts";
+import { refusedText } from "./fleet_status_lines.ts";
 
 /** A node's findings, and what is deployed on it. */
 type NodeReport = NodeStatus & { readonly findings: readonly Finding[] };
@@ -45,12 +43,10 @@ interface Entry {
 export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<HealthReport> {
   const [fleet, members] = await Promise.all([askFleet(agent), agent.members()]);
   const answers = await askNodes(answeringMembers(members), async (remote) => {
-    const [own, status] = await Promise.all([unlessTooOld(remote.findings()), remote.status()]);
-    return { ...status, findings: own ?? await askOlderAgent(remote), isOlder: own === undefined };
+    const [findings, status] = await Promise.all([remote.findings(), remote.status()]);
+    return { ...status, findings };
   });
-  const report = clusterReport(fleet, members, answers, roles);
-  // A cluster in which no node knows codes yet keeps the output of its version.
-  return answers.every(({ value }) => value?.isOlder) ? { ...report, findings: [] } : report;
+  return clusterReport(fleet, members, answers, roles);
 }
 
 /** Judges a cluster by the answers of its nodes. */
@@ -72,7 +68,6 @@ export function clusterReport(
     ...mixedReleases(answers, ignored).map((mixed) =>
       entryOf({ code: "releases-mixed", service: mixed.service, text: `${mixedText(mixed)}: ${MIXED_ADVICE}` })
     ),
-    ...ofFleet("nodes-too-old", tooOldText(fleet)),
     ...ofFleet("records-refused", refusedText(fleet)),
   ];
   const linesOf = (list: Entry["list"]): string[] => entries.filter((one) => one.list === list).map(({ line }) => line);

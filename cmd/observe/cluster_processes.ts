@@ -1,4 +1,4 @@
-import type { CatalogInstance, InstanceSandbox, InstanceStatus } from "../../lib/service/agent_api/mod.ts";
+import type { CatalogInstance, InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import {
   type AgentClient,
   answeringMembers,
@@ -7,7 +7,6 @@ import {
   keptAtOnce,
   type NodeAnswer,
 } from "../../lib/service/agent_client/mod.ts";
-import { CellError } from "../../lib/base/mod.ts";
 import { compareInstances, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   mergeProcesses,
@@ -59,7 +58,7 @@ export async function clusterProcesses(near?: string, isWide = false): Promise<C
           : remote.instances().then((all) => remoteProcesses(all, catalog.filter(({ nodeId }) => nodeId === id))),
       ]);
       return {
-        processes: withSandboxes(processes, isWide ? await sandboxesOn(remote) : undefined),
+        processes: withSandboxes(processes, isWide ? await remote.sandboxes() : undefined),
         services,
       };
     },
@@ -96,17 +95,7 @@ export async function nodeProcesses(node: string, isWide = false): Promise<Servi
     agent.discover(),
   ]);
   const processes = remoteProcesses(statuses, catalog.filter((instance) => instance.nodeId === nodeId));
-  return withSandboxes(processes, isWide ? await sandboxesOn(agent) : undefined);
-}
-
-/** Returns the sandboxes of a node's instances. An older agent has neither this method nor sandboxes. */
-async function sandboxesOn(agent: AgentClient): Promise<InstanceSandbox[]> {
-  try {
-    return await agent.sandboxes();
-  } catch (error) {
-    if (error instanceof CellError && error.code === "UNIMPLEMENTED") return [];
-    throw error;
-  }
+  return withSandboxes(processes, isWide ? await agent.sandboxes() : undefined);
 }
 
 /** Builds the process list of another machine, without reading local kernel statistics for its pids. */

@@ -1,4 +1,4 @@
-import { nameCell, nameList, NOT_REACHABLE } from "../../lib/base/mod.ts";
+import { nameCell, NOT_REACHABLE } from "../../lib/base/mod.ts";
 import type { FleetNode, FleetStatus, KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { leftColumns, titledTable } from "../terminal/table.ts";
@@ -33,16 +33,6 @@ export function refusedText({ refused }: FleetStatus): string | undefined {
   return counts.length === 0 ? undefined : `this node has dropped records: ${counts.join(", ")}`;
 }
 
-/**
- * Returns a message that names the live nodes whose Cell is too old to run cluster-managed (kept) services. Undefined
- * if there is no such node or no such service.
- */
-export function tooOldText({ services, nodes }: FleetStatus): string | undefined {
-  const names = nodes.filter(({ isLive, canKeep }) => isLive && !canKeep).map(({ name }) => name);
-  if (names.length === 0 || services.length === 0) return undefined;
-  return `too old for kept services, and without replicas: ${nameList(names)}`;
-}
-
 function serviceRow(kept: KeptService, style: Style): string[] {
   const { name, keep, up, release, holders, problems, notes, waitsFor } = kept;
   const nodes = holders.filter(({ state, up }) => up > 0 || state === "up" || state === "starting");
@@ -68,7 +58,6 @@ function nodeRow(node: FleetNode, services: readonly KeptService[], style: Style
   const replicas = services.flatMap(({ holders }) => holders).filter(({ nodeId }) => nodeId === id);
   const remarks = [
     !isLive && style.red(NOT_REACHABLE),
-    isLive && !canKeep && style.yellow("too old for kept services"),
     isDrained && "drained",
   ];
   return [

@@ -1,12 +1,6 @@
 import { nameList } from "../../lib/base/mod.ts";
 import type { PortRoute } from "../../lib/service/agent_api/mod.ts";
-import {
-  type AgentClient,
-  askFleet,
-  connectToAgent,
-  ignoreOlderServer,
-  keptNames,
-} from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, askFleet, connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -89,7 +83,7 @@ async function showFleet(agent: AgentClient, json: true | undefined): Promise<vo
 }
 
 async function listedPorts(agent: AgentClient): Promise<PortRoute[]> {
-  return (await agent.publicPorts().catch(ignoreOlderServer) ?? []).filter(({ service }) => isListed(service));
+  return (await agent.publicPorts()).filter(({ service }) => isListed(service));
 }
 
 function portLines(ports: readonly PortRoute[]): string[] {

@@ -1,8 +1,8 @@
 import { CellError, nameList } from "../../lib/base/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
-import { attribute, meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, meansCluster, requireReleases } from "../../lib/deploy/rollout/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { confirmKeyChange } from "../data/key_change.ts";
 import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
 import { showRelease } from "../deploy_output/show_release.ts";
@@ -39,20 +39,16 @@ export async function changeSecrets(
   options: SettleOptions & PrintOptions & { readonly yes?: boolean },
 ): Promise<void> {
   await confirmKeyChange(agent, service, secrets, options.yes);
-  const { name, value } = secrets[0]!;
-  const isOld = await unlessTooOld(agent.releases(service)) === undefined;
-  if (isOld && (secrets.length > 1 || options.on !== undefined)) {
-    throw tooOldFor((await agent.status()).node, secrets.length > 1 ? "several secrets" : "another node");
-  }
-  const answer = await (isOld ? agent.setSecret(service, name, value) : agent.setSecrets(service, secrets));
+  const answer = await agent.setSecrets(service, secrets);
   await attribute(printingContext(agent), answer ?? { service });
+  const isRemoved = secrets[0]!.value === null;
   const names = nameList(secrets.map((secret) => secret.name));
-  const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${value === null ? "removed" : "set"}`;
+  const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${isRemoved ? "removed" : "set"}`;
   if (answer === null) {
     if (options.json) return await printJson({ service, release: null });
     const wait = `; a first cell deploy ${options.on === undefined ? "from this node" : `--on ${options.on}`} ` +
       `within a week takes ${secrets.length === 1 ? "it" : "them"} along`;
-    return say(`${service}: ${what}${value === null ? "" : wait}`);
+    return say(`${service}: ${what}${isRemoved ? "" : wait}`);
   }
   const up = await showRelease(agent, answer, place !== "node", options);
   if (up === undefined) return;

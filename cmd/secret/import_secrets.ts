@@ -2,13 +2,7 @@ import { CellError, nameList, plainName, UsageError } from "../../lib/base/mod.t
 import { type AppScope, assertOwn, enterApp } from "../../lib/deploy/app/mod.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { appFolderAround } from "../../lib/project/app/mod.ts";
-import {
-  type AgentClient,
-  connectFleet,
-  ignoreOlderServer,
-  nameOwners,
-  whereaboutsOf,
-} from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectFleet, nameOwners, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -105,7 +99,7 @@ async function setSecrets(
   });
   warn(replacedSecretWarnings(secrets.map(({ name }) => name)));
   await changeSecrets(agent, service, place, secrets.map(({ name, value }) => ({ name, value })), options);
-  await agent.setWaitingApp(service, scope.names.name).catch(ignoreOlderServer);
+  await agent.setWaitingApp(service, scope.names.name);
 }
 
 /** Names the secrets that the command has not set, each with the way to set it. */

@@ -2,7 +2,7 @@ import { CellError, plainName, prefixedName } from "../../lib/base/mod.ts";
 import { askedApp, assertOwn } from "../../lib/deploy/app/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
 import { appAround } from "../../lib/project/app/mod.ts";
-import { type AgentClient, ignoreOlderServer, nameOwners } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, nameOwners } from "../../lib/service/agent_client/mod.ts";
 
 /** Throws if the working folder is in an application whose deploy would not create a service of this name. */
 export async function assertOwnName(agent: AgentClient, service: string): Promise<void> {
@@ -21,5 +21,5 @@ export async function assertOwnName(agent: AgentClient, service: string): Promis
 export async function claimWaitingSecrets(agent: Pick<AgentClient, "setWaitingApp">, service: string): Promise<void> {
   const app = appAround(".") && askedApp(undefined);
   if (!app?.services.includes(plainName(service, currentStage()))) return;
-  await agent.setWaitingApp(service, app.name).catch(ignoreOlderServer);
+  await agent.setWaitingApp(service, app.name);
 }

@@ -31,8 +31,6 @@ export class NodeLogs {
   readonly #cursors = new Map<string, LogCursor>();
   readonly #followed = new Set<string>();
   #agent: Promise<AgentClient> | undefined;
-  /** Whether the agent is too old for `ALL_SERVICES`, and must be asked for each service separately. */
-  #isOlder = false;
   #isPolling = false;
 
   /** `sinceMs` is the time from which to follow a log that `history` has not read. */
@@ -78,18 +76,13 @@ export class NodeLogs {
     if (this.node.isSelf) return isFiltered ? loggedServices().filter(isWanted) : [service];
     const agent = await (this.#agent ??= connectToAgent({ node: this.node.id, timeoutMs: ANSWER_MS_MAX }));
     if (request !== undefined) return [service];
-    if (this.#isOlder || isFiltered) {
-      return (await agent.status()).services.map(({ name }) => name).filter(isWanted);
-    }
+    if (isFiltered) return (await agent.status()).services.map(({ name }) => name).filter(isWanted);
     try {
       await Array.fromAsync(agent.logs({ service, last: 0, follow: false }));
       return [service];
     } catch (error) {
-      const { code } = toCellError(error);
-      if (code === "NOT_FOUND") return [];
-      if (code !== "INVALID_ARGUMENT" || service !== ALL_SERVICES) throw error;
-      this.#isOlder = true;
-      return await this.#services();
+      if (toCellError(error).code === "NOT_FOUND") return [];
+      throw error;
     }
   }
 

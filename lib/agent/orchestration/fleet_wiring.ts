@@ -116,7 +116,7 @@ export class FleetWiring {
       isHere: (name) => deployed.get(name)?.stopped === false,
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
-    const deploys = new DeployChecks(local, cluster, fleet, artifacts);
+    const deploys = new DeployChecks(local, cluster, artifacts);
     this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.handlers = this.#createHandlers(deploys, merger);

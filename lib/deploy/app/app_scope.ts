@@ -1,10 +1,10 @@
 import { relative } from "node:path";
-import { type AppNames, CellError, plainName, prefixedName, type Stage } from "../../base/mod.ts";
+import { type AppNames, plainName, prefixedName, type Stage } from "../../base/mod.ts";
 import { appVariables, currentStage, stageVariables } from "../../host/home/mod.ts";
 import { appAround, readApp } from "../../project/app/mod.ts";
 import { type BuildOptions, type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import type { Release } from "../model/mod.ts";
 import { stageOfApp, stageOfSource } from "../stage/mod.ts";
 
@@ -76,13 +76,7 @@ export function scopedRelease(release: Release): Release {
 
 /** The services that deploys of the whole application `app` have recorded. */
 export async function membersOf(agent: AgentClient, app: string): Promise<AppMember[]> {
-  const members = await unlessTooOld(agent.appMembers());
-  if (members === undefined) {
-    const advice = "Install this binary there, then: cell restart nucleus";
-    const { node } = await agent.status();
-    throw new CellError("FAILED_PRECONDITION", `the agent of ${node} is too old for applications. ${advice}`);
-  }
-  return members.filter((member) => member.app === app);
+  return (await agent.appMembers()).filter((member) => member.app === app);
 }
 
 /** Returns the names of the members that the cluster still keeps. */

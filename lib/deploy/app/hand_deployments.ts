@@ -4,7 +4,7 @@
  */
 import { CellError } from "../../base/mod.ts";
 import type { BuiltPackage } from "../../package/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { type Context, type HandDeployment, report } from "../model/mod.ts";
 import { sizeOf } from "../packages/mod.ts";
 import { settleSideRelease } from "../rollout/mod.ts";
@@ -17,11 +17,9 @@ export async function findByHand(agent: AgentClient, service: string): Promise<H
   for (const node of [undefined, ...(await agent.whereabouts(service)).deployedOn]) {
     await using connected = node === undefined ? undefined : await connectToAgent({ node });
     const other = connected ?? agent;
-    // An agent that is too old to list releases still reports them in its status.
-    const [release] = await unlessTooOld(other.releases(service)) ??
-      (await other.status()).services.find(({ name }) => name === service)?.releases.slice(-1) ?? [];
+    const [release] = await other.releases(service);
     if (release === undefined) continue;
-    if ((await unlessTooOld(other.origins()))?.some(({ name, origin }) => name === service && origin !== null)) {
+    if ((await other.origins()).some(({ name, origin }) => name === service && origin !== null)) {
       throw new CellError(
         "ALREADY_EXISTS",
         `${service} is installed from the registry. Give yours another [cell] name, and use that name in the cell: imports of its callers`,

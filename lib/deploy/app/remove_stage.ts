@@ -10,7 +10,7 @@ import {
 } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { appFolderAround, readApp, readAppName } from "../../project/app/mod.ts";
-import { type AgentClient, connectToAgent, serviceOwners, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, serviceOwners } from "../../service/agent_client/mod.ts";
 import { deletePrefix, type StoreClient } from "../../store/client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { attribute, followRollout, removeKept } from "../rollout/mod.ts";
@@ -52,16 +52,15 @@ export interface StageRemoval {
 export async function removeStage(context: Context, stage: string, options: RemovalOptions): Promise<StageRemoval> {
   const { agent } = context;
   const { asked } = options;
-  const appMembers = async () => await unlessTooOld(agent.appMembers()) ?? [];
   // Lock the applications, because a concurrent deploy would recreate their services.
   await using locks = new AsyncDisposableStack();
-  const apps = (await appMembers()).map(({ app }) => app).filter((app) =>
+  const apps = (await agent.appMembers()).map(({ app }) => app).filter((app) =>
     asked === undefined ? app.endsWith(`/${stage}`) : app === `${asked.name}/${stage}`
   );
   for (const app of new Set(apps.sort())) locks.use(await lockApp(context, app));
   const kept = (await agent.fleet()).services.filter((one) => one.stage === stage).map(({ name }) => name);
   const owners = (await serviceOwners(agent, kept)).map((owner) => ({ ...owner, isKept: true }));
-  const members = [...owners, ...await appMembers()];
+  const members = [...owners, ...await agent.appMembers()];
   const isMeant = stageSelection(stage, kept, members, { asked, deletesData: options.deleteData === true });
   const services = kept.filter(isMeant);
   const others = kept.filter((name) => !isMeant(name));
@@ -75,16 +74,15 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const earlier = (await removedHandlers(agent)).filter((name) => isLast || isMeant(name));
   const { count, silent } = await agent.purgeEvents([...services, ...earlier], delayed);
   const { answers, missed } = await onEachNode(agent, silent, async (node) => {
-    const secrets = isLast ? await unlessTooOld(node.dropStageSecrets(stage)) ?? 0 : 0;
-    const all = await unlessTooOld(node.stageData(stage)) ?? [];
+    const secrets = isLast ? await node.dropStageSecrets(stage) : 0;
+    const all = await node.stageData(stage);
     const folders = all.filter(isMeant);
     for (const service of options.deleteData ? folders : []) await node.deleteStageData(service);
     const staying = (asked === undefined ? all : folders).length - (options.deleteData ? folders.length : 0);
     return { secrets, folders: folders.length, staying };
   });
   if (missed.length === 0 && answers.every(({ staying }) => staying === 0)) {
-    const drop = (node: AgentClient): Promise<unknown> =>
-      unlessTooOld(node.dropRetainedSecrets(stage, asked?.name ?? null));
+    const drop = (node: AgentClient): Promise<unknown> => node.dropRetainedSecrets(stage, asked?.name ?? null);
     missed.push(...(await onEachNode(agent, [], drop)).missed);
   }
   const keys = isLast ? await deleteKeys(options, missed) : undefined;

@@ -1,5 +1,5 @@
-import { SECOND } from "../../base/mod.ts";
-import { connectToAgent, findKept, ignoreOlderServer, placedOwner } from "../../service/agent_client/mod.ts";
+import { SECOND, toCellError } from "../../base/mod.ts";
+import { connectToAgent, findKept, placedOwner } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 
 /** Longer than `DataApi.tryBackup` takes. */
@@ -20,9 +20,12 @@ export async function noteMissingBackup(context: Context, service: string): Prom
   report(context, "no-backup", service, `${service}: its data has no backup yet. For all services: ${command}`);
 }
 
-/** False for an agent that is too old for the cluster's backup, since it would refuse the advised command. */
+/** False for a deploy-only ssh key, which may neither ask for the cluster's backup nor run the advised command. */
 async function isWithoutBackup({ agent }: Context): Promise<boolean> {
-  return await agent.clusterBackup().catch(ignoreOlderServer) === null;
+  return await agent.clusterBackup().then((status) => status === null, (error: unknown) => {
+    if (toCellError(error).code === "PERMISSION_DENIED") return false;
+    throw error;
+  });
 }
 
 async function backupProblem({ agent }: Context, service: string): Promise<string | null> {
@@ -30,6 +33,5 @@ async function backupProblem({ agent }: Context, service: string): Promise<strin
   const owner = kept && placedOwner(kept);
   if (!owner) return "was not tried, because no node has the service";
   await using other = await connectToAgent({ node: owner.nodeId, timeoutMs: ANSWER_MS_MAX });
-  const problem = await other.tryBackup(service).catch(ignoreOlderServer);
-  return problem === undefined ? (await other.dataStatus(service)).owned?.backup?.problem ?? null : problem;
+  return await other.tryBackup(service);
 }

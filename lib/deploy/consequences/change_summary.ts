@@ -1,5 +1,5 @@
 /** The settings that a deploy or a rollback changes, and the protections and variables that the service loses. */
-import { CellError, nameList, onNode } from "../../base/mod.ts";
+import { onNode } from "../../base/mod.ts";
 import { type BuiltPackage, settingTexts } from "../../package/mod.ts";
 import type { DeployPreview, ServiceGuards } from "../../service/agent_api/mod.ts";
 import { negatedFlag, type RoleEntry } from "../../service/role/mod.ts";
@@ -23,8 +23,7 @@ export const NAMED_PREFIXES = { options: "--", variables: VARIABLE_PREFIX } as c
 
 /**
  * Emits what the `packages` of a deploy change, and warns of changes that remove a protection or a variable. Only a dry
- * run lists a first release's settings and a change of code. Throws FAILED_PRECONDITION for a dry run if an agent is
- * too old to preview.
+ * run lists a first release's settings and a change of code.
  */
 export async function reportChanges(
   context: Context,
@@ -33,16 +32,8 @@ export async function reportChanges(
   isDryRun: boolean,
   role?: RoleEntry,
 ): Promise<void> {
-  const old = answers.filter(({ preview }) => preview === undefined);
-  if (old.length > 0) {
-    const nodes = old.flatMap(({ node }) => node ?? []);
-    const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
-    const line = `the agent${where} is too old to say what a deploy changes`;
-    if (isDryRun) throw new CellError("FAILED_PRECONDITION", `${line}. Upgrade it, or leave out --dry-run`);
-    report(context, "no-preview", undefined, line);
-  }
-  for (const [service, own] of Map.groupBy(answers, ({ preview }) => preview?.service)) {
-    if (service !== undefined) reportChangesOf(context, service, own, answers.length, isDryRun, role);
+  for (const [service, own] of Map.groupBy(answers, ({ preview }) => preview.service)) {
+    reportChangesOf(context, service, own, answers.length, isDryRun, role);
   }
   for (const one of packages) {
     const changes = await validationChanges(context.agent, one);
@@ -58,22 +49,22 @@ function reportChangesOf(
   isDryRun: boolean,
   role: RoleEntry | undefined,
 ): void {
-  const shown = mergedChanges(answers.filter(({ preview }) => isDryRun || !preview?.isNew));
-  const turnsOff = answers.flatMap(({ preview }) => preview?.turnsOff ?? []);
+  const shown = mergedChanges(answers.filter(({ preview }) => isDryRun || !preview.isNew));
+  const turnsOff = answers.flatMap(({ preview }) => preview.turnsOff ?? []);
   const named = withOptionNames(shown, role, turnsOff);
   const changes = named.filter(({ key }) => isDryRun || key !== "package");
-  const isNew = answers.every(({ preview }) => preview?.isNew);
+  const isNew = answers.every(({ preview }) => preview.isNew);
   context.emit({ kind: "setting-changes", service, changes, nodeCount, isNew, isDryRun });
-  const ofAgents = answers.flatMap(({ preview }) => preview?.warnings ?? []);
+  const ofAgents = answers.flatMap(({ preview }) => preview.warnings ?? []);
   // Only a dry run reports the sandbox warnings here. A real deploy reports them after the node has accepted the release.
   const ofSandboxes = answers.flatMap(({ node, preview }) =>
-    preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
+    preview.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
   );
   const why = role === undefined
     ? "A deploy removes the deleted lines of [cell.env], and those that --unset-env names"
     : "The options and variables of a deploy replace all earlier ones";
   const ofRunning = answers.flatMap(({ preview }) =>
-    preview?.isNew === false ? lostProtections(service, questionedChanges(preview)) : []
+    !preview.isNew ? lostProtections(service, questionedChanges(preview)) : []
   );
   report(context, "protection-lost", service, new Set(ofRunning));
   if (!hasUnknown(named)) report(context, "volume-dropped", service, droppedVolumeWarnings(service, named));
@@ -100,7 +91,7 @@ function questionedChanges({ changes, isDown }: DeployPreview): SettingChange[] 
 
 /** Returns the changes that the agents have previewed, each one once. */
 export function mergedChanges(answers: readonly NodePreview[]): SettingChange[] {
-  const all = answers.flatMap(({ node, preview }) => preview?.changes.map((change) => ({ change, node })) ?? []);
+  const all = answers.flatMap(({ node, preview }) => preview.changes.map((change) => ({ change, node })));
   return [...Map.groupBy(all, ({ change }) => JSON.stringify(change)).values()].map((same) => {
     const nodes = same.flatMap(({ node }) => node ?? []);
     return { ...same[0]!.change, ...nodes.length > 0 && { nodes } };

@@ -4,21 +4,14 @@ import { eventsFolder } from "../../host/home/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { keyRuleOf, NO_EVENTS } from "../../schema/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
-import { incompatibilitiesOfReleases, type Party, readParties, withoutEvents } from "../../service/mod.ts";
+import { incompatibilitiesOfReleases, type Party, readParties } from "../../service/mod.ts";
 import type { Context } from "../model/mod.ts";
 
-/**
- * Returns the event declarations of the cluster's releases, or none if the agent has never seen an event or is too old.
- */
+/** Returns the event declarations of the cluster's releases, or none if the agent has never seen an event. */
 export async function knownParties(context: Context): Promise<Party[]> {
   // Skip the query if the node has no events, since it would make the agent load its event code.
   if (!(await context.remote?.client.call("hasEvents", []) ?? existsSync(eventsFolder()))) return [];
-  try {
-    return readParties(await context.agent.eventParties());
-  } catch (error) {
-    if (withoutEvents("", error) === undefined) throw error;
-    return [];
-  }
+  return readParties(await context.agent.eventParties());
 }
 
 /**

@@ -54,9 +54,7 @@ export async function brokenCallers(
   return [`The earlier types of ${service} break the calls of ${nameList(callers)}. Roll callers back first`];
 }
 
-/**
- * Returns the imports of a node's services, or none if the node is unreachable, too old, or not managed by this node.
- */
+/** Returns the imports of a node's services, or none if the node is unreachable or not managed by this node. */
 async function importsOn(node: string): Promise<ServiceImports[]> {
   try {
     await using agent = await connectToAgent({ node });

@@ -1,24 +1,19 @@
 import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
-import { CellError, FORMAT_8_CONDITION, TOO_OLD_FOR_IMAGES } from "../../base/mod.ts";
 import { parseImageReference, summaryOf } from "../../image/format/mod.ts";
 import { resolveImage } from "../../image/pull/mod.ts";
 import type { FoundImage } from "../../package/mod.ts";
 import type { ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { onFirstNode } from "./first_node.ts";
 
 /**
  * Finds the image that a reference names now. A local one lies relative to `folder`, and is copied into this process's
- * home. Throws FAILED_PRECONDITION if the agent is too old for images.
+ * home.
  */
 export async function findImage(agent: AgentClient, request: ImageRequest, folder: string): Promise<FoundImage> {
   const { service, reference } = request;
   const parsed = parseImageReference(reference);
-  if (await unlessTooOld(agent.unfitFor([FORMAT_8_CONDITION])) !== null) {
-    const why = `${(await agent.status()).node} ${TOO_OLD_FOR_IMAGES}`;
-    throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Upgrade it first: cell upgrade`);
-  }
   if (parsed.kind !== "registry") {
     const image = await resolveImage(reference, { folder });
     return { ...foundImage(summaryOf(image)), path: realpathSync(resolve(folder, parsed.path)) };

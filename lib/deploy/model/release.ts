@@ -40,8 +40,7 @@ export interface Prepared extends Release {
 /** One agent's preview of a deploy. `node` is set if several nodes are asked. */
 export interface NodePreview {
   readonly node?: string;
-  /** The preview, or undefined if the agent is too old to make one. */
-  readonly preview: DeployPreview | undefined;
+  readonly preview: DeployPreview;
 }
 
 /** A change, with the nodes that it affects if several nodes were asked. */

@@ -17,7 +17,7 @@ import {
   sourceFolder,
   withDefaultSandbox,
 } from "../../package/mod.ts";
-import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import { replacedVariableWarnings } from "../consequences/mod.ts";
 import {
@@ -176,7 +176,7 @@ function assertNoLogin(variables: Readonly<Record<string, string>> = {}): void {
 /** Asks the agent of this machine for room. The package is built in its home, even if it is meant for another node. */
 async function makeRoom(): Promise<void> {
   await using agent = await connectToAgent();
-  await unlessTooOld(agent.makeRoom());
+  await agent.makeRoom();
 }
 
 async function pack(

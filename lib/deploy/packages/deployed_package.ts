@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { type AgentClient, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
 import { type DeployedImports } from "../../package/mod.ts";
 
 /** The answer is optional, and the new deploy may be the one that repairs a damaged package. */
@@ -19,8 +19,8 @@ export async function deployedPackage(agent: AgentClient, service: string): Prom
 }
 
 /**
- * Asks about the package of a service's newest release. Undefined if there is none, if the agent's node cannot read
- * it, or if the agent or its ssh server is too old for the question.
+ * Asks about the package of a service's newest release. Undefined if there is none, or if the agent's node cannot
+ * answer.
  */
 export async function askOfDeployed<T>(
   agent: AgentClient,
@@ -29,7 +29,7 @@ export async function askOfDeployed<T>(
 ): Promise<T | undefined> {
   const sha256 = await deployedPackage(agent, service);
   try {
-    return sha256 === undefined ? undefined : await unlessTooOld(ask(sha256));
+    return sha256 === undefined ? undefined : await ask(sha256);
   } catch (error) {
     if (error instanceof CellError && UNANSWERED.has(error.code)) return undefined;
     throw error;

@@ -2,7 +2,7 @@ import { CellError, orElse, toCellError } from "../../base/mod.ts";
 import { CAPSID_DEFAULTS } from "../../host/sandbox/mod.ts";
 import { type BuiltPackage, packageManifest } from "../../package/mod.ts";
 import type { ServiceGuards } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld, whereaboutsOf } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, whereaboutsOf } from "../../service/agent_client/mod.ts";
 import { unknownGuardsWarning } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { deployedPackage } from "./deployed_package.ts";
@@ -48,18 +48,14 @@ export class InheritedGuards {
    * files. If the agent cannot report them, they are read from a local copy of the package.
    */
   async #on(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
-    const known = await unlessTooOld(agent.guards(service));
+    const known = await agent.guards(service);
     if (known) return known;
     const sha256 = await deployedPackage(agent, service);
     if (sha256 === undefined) return undefined;
-    const origins = await unlessTooOld(agent.origins()) ?? [];
+    const origins = await agent.origins();
     if (origins.some(({ name, origin }) => name === service && origin !== null)) return undefined;
     const manifest = orElse(() => packageManifest(sha256), undefined);
-    // Only warn if the agent is too old to report access lists and sandboxes. Refusing would block every deploy without
-    // a cell.toml from another node to that agent.
-    if (manifest === undefined && known === undefined) {
-      report(this.context, "guards-unknown", service, unknownGuardsWarning(service));
-    } else if (manifest === undefined) this.#unread.push(sha256);
+    if (manifest === undefined) this.#unread.push(sha256);
     const { allow, capsid } = manifest ?? {};
     return { ...allow && { allow }, ...capsid && { capsid } };
   }

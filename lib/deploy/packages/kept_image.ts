@@ -36,7 +36,7 @@ export async function chooseImage(
 export async function assertImagesKept(agent: AgentClient, { built, previews }: PreviewedRelease): Promise<void> {
   const { service, sha256 } = built;
   const manifest = packageManifest(sha256);
-  const before = previews.flatMap(({ preview }) => preview?.changes ?? []).filter(({ before }) => before !== null);
+  const before = previews.flatMap(({ preview }) => preview.changes).filter(({ before }) => before !== null);
   const isUnread = before.some((change) => change.key === "sandbox" && change.before === UNKNOWN_VALUE);
   const texts = before.flatMap(({ key, before }) =>
     key === "image" ? `"${before}"` : key === "sidecars" ? before! : []

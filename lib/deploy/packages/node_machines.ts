@@ -1,12 +1,6 @@
-import { SECOND, toCellError, unmetCondition, withBuiltInLabels } from "../../base/mod.ts";
+import { SECOND, unmetCondition, withBuiltInLabels } from "../../base/mod.ts";
 import { type BuildTarget, type Interpreters, machineTarget } from "../../project/build/mod.ts";
-import {
-  type AgentClient,
-  answeringMembers,
-  askNodes,
-  findKept,
-  unlessTooOld,
-} from "../../service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes, findKept } from "../../service/agent_client/mod.ts";
 import type { Target } from "../model/mod.ts";
 
 /** A busy board may need seconds to start an interpreter. */
@@ -22,8 +16,8 @@ export interface NodeChoice {
 
 /** The machine of one node. */
 export interface NodeMachine extends BuildTarget {
-  /** An older Cell tells only its platform. Of an absent node, the cluster knows only the processor. */
-  readonly source: "node" | "older-node" | "absent-node";
+  /** Of an absent node, the cluster knows only the processor. */
+  readonly source: "node" | "absent-node";
 }
 
 /** Asks the nodes for their machines. A node of which not even the processor is known is left out. */
@@ -32,12 +26,9 @@ export async function nodeMachines(
   { service, target, where }: NodeChoice,
   programs: Interpreters,
 ): Promise<NodeMachine[]> {
-  const ask = async (node: AgentClient, name: string): Promise<NodeMachine[]> => {
-    const machine = await unlessUnsupported(node.machine(Object.values(programs)));
-    if (machine !== undefined) return [{ ...machineTarget(name, machine, programs), source: "node" }];
-    const platform = (await unlessUnsupported(node.upgradeStatus()))?.platform;
-    return platform === undefined ? [] : [{ nodes: [name], platform, source: "older-node" }];
-  };
+  const ask = async (node: AgentClient, name: string): Promise<NodeMachine[]> => [
+    { ...machineTarget(name, await node.machine(Object.values(programs)), programs), source: "node" },
+  ];
   if (target.kind === "node") return await ask(agent, (await agent.status()).node);
   const isKept = target.kind === "cluster";
   const known = isKept ? (await agent.fleet()).nodes : [];
@@ -53,13 +44,5 @@ export async function nodeMachines(
     const arch = known.find((one) => one.id === id)?.labels["arch"];
     if (answer !== undefined || (arch !== "x64" && arch !== "arm64")) return answer ?? [];
     return [{ nodes: [name], platform: `linux-${arch}-glibc`, source: "absent-node" }];
-  });
-}
-
-/** An older ssh server refuses the methods that it does not know to a deploy-only key. */
-function unlessUnsupported<T>(call: Promise<T>): Promise<T | undefined> {
-  return unlessTooOld(call).catch((error: unknown) => {
-    if (toCellError(error).code === "PERMISSION_DENIED") return undefined;
-    throw error;
   });
 }

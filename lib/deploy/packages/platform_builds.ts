@@ -107,10 +107,7 @@ async function targetsOf(
   const able = all.filter(({ platform }) => !hasImage || runsOn(platform, image?.pinned.platforms ?? ["linux"]));
   const answered = able.filter(({ source }) => source === "node");
   if (answered.length === 0) {
-    const older = able.filter(({ source }) => source === "older-node").flatMap(({ nodes }) => nodes);
-    const why = older.length === 0
-      ? "no node that could run it has told its platform. See cell members, and the service's conditions"
-      : `the cell on ${older.join(", ")} is too old for a build for each platform. Upgrade it first: cell upgrade`;
+    const why = "no node that could run it has told its platform. See cell members, and the service's conditions";
     throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}`);
   }
   const targets = preferringPython(answered);

@@ -2,11 +2,9 @@
 import { CellError, withReason } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 import type { DeployAnswer, DeployPreview, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
-import { unlessTooOld } from "../../service/agent_client/mod.ts";
 import { MOVED_NAMES_ADVICE } from "../../service/proxy_protocol/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Context, DeployOptions, ReleaseOptions, Reporter } from "../model/mod.ts";
-import { callScalingRpc } from "../rollout/mod.ts";
 import { rolePackage } from "./build.ts";
 import { requestOf } from "./request.ts";
 import { sendPackage } from "./upload.ts";
@@ -24,15 +22,10 @@ export function deployPackage(
   // `near` is a key of [cell.cluster], which a deploy to one node does not use.
   const { nearMs: _, ...ofLoad } = given ?? {};
   const scaling = given && ofLoad;
-  const deployPlain = () => canary === undefined ? agent.deploy(plain) : agent.deployCanary(plain, canary);
-  const deploy = () =>
-    scaling === undefined ? deployPlain() : callScalingRpc(
-      `deploying ${request.service} with its scaling rules`,
-      () => agent.deployScaled({ ...plain, scaling }, canary),
-      // An empty set of rules only removes existing ones, so a plain deploy will do for an agent that does not support
-      // autoscaling.
-      Object.keys(scaling).length === 0 ? deployPlain : undefined,
-    );
+  const deploy = (): Promise<DeployAnswer> => {
+    if (scaling !== undefined) return agent.deployScaled({ ...plain, scaling }, canary);
+    return canary === undefined ? agent.deploy(plain) : agent.deployCanary(plain, canary);
+  };
   return namingBreaks(context, request.service, deploy, NODE_ADVICE);
 }
 
@@ -43,18 +36,13 @@ export async function startRole(context: Context, role: RoleEntry, options: Depl
   await deployPackage(context, requestOf({ mode: "deploy" }, built, options), {});
 }
 
-/** Asks one node what `deployPackage` would change; undefined if its agent is too old. Throws like `namingBreaks`. */
+/** Asks one node what `deployPackage` would change. Throws like `namingBreaks`. */
 export function previewPackage(
   context: Context,
   request: ScaledDeployRequest,
   { canary }: Pick<ReleaseOptions, "canary">,
-): Promise<DeployPreview | undefined> {
-  return namingBreaks(
-    context,
-    request.service,
-    () => unlessTooOld(context.agent.previewDeploy(request, canary)),
-    NODE_ADVICE,
-  );
+): Promise<DeployPreview> {
+  return namingBreaks(context, request.service, () => context.agent.previewDeploy(request, canary), NODE_ADVICE);
 }
 
 /**

@@ -14,7 +14,6 @@ test("after a failed first deploy, only the changed files are sent", async () =>
   let sent = "";
   const status: Partial<NodeStatus> = { services: [] };
   const agent: Partial<AgentClient> = {
-    unfitFor: async () => null,
     kept: async () => null,
     status: async () => status as NodeStatus,
     latestPackage: async () => failed.sha256,

@@ -1,25 +1,15 @@
-import { CellError } from "../../base/mod.ts";
-import { type BuiltPackage, needsProgramFormat, packageManifest, readArchive } from "../../package/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
-import { withoutEvents } from "../../service/mod.ts";
+import { type BuiltPackage, packageManifest, readArchive } from "../../package/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { deployedPackage } from "./deployed_package.ts";
 
 /** A bundle without assets has only its code and its schema, so there is nothing to leave out. */
 const PLAIN_BUNDLE_FILES = 2;
 
-/** Sends the package to another node's agent. Throws FAILED_PRECONDITION if that agent is too old to run it. */
+/** Sends the package to another node's agent. */
 export async function sendPackage(agent: AgentClient, built: BuiltPackage): Promise<void> {
-  const { sha256, service, events, config } = built;
-  if (needsProgramFormat(config) && await unlessTooOld(agent.unfitFor([])) === undefined) {
-    const { node } = await agent.status();
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `deploying ${service}: ${node} runs a cell that is too old for programs, HTTP and TCP. Update cell there`,
-    );
-  }
-  if (events !== undefined) await assertKnowsEvents(agent, service);
+  const { sha256 } = built;
   const { tree, files } = packageManifest(sha256);
-  // If the changes alone are refused, as by an older agent, the whole package is sent.
+  // If the changes alone are refused, the whole package is sent.
   const isSent = (tree !== undefined || Object.keys(files).length > PLAIN_BUNDLE_FILES) && built.folder !== undefined &&
     await sendChanges(agent, built).catch(() => false);
   if (!isSent) await agent.storePackage(sha256, readArchive(sha256));
@@ -30,8 +20,7 @@ export async function sendPackage(agent: AgentClient, built: BuiltPackage): Prom
  * whichever has more of them. Returns false if the node has neither.
  */
 async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage): Promise<boolean> {
-  // An older agent lacks the method, and an older ssh server refuses it to a deploy-only key.
-  const latest = await agent.latestPackage(service).catch(() => null);
+  const latest = await agent.latestPackage(service);
   const candidates = new Set([await deployedPackage(agent, service) ?? [], latest ?? []].flat());
   const { files, largeBytes } = packageManifest(sha256);
   const answers = await Promise.allSettled([...candidates].map(async (base) => {
@@ -55,17 +44,4 @@ export async function storedFiles(
   const files: Record<string, string> = {};
   for await (const page of agent.packageFilePages(sha256)) Object.assign(files, page);
   return files;
-}
-
-/**
- * Throws FAILED_PRECONDITION if the agent is too old for events. It would start a handler without announcing it to
- * publishers.
- */
-async function assertKnowsEvents(target: AgentClient, service: string): Promise<void> {
-  try {
-    // This call only tests whether the agent has the method. No event has an empty name, so the answer is empty.
-    await target.eventParties("");
-  } catch (error) {
-    throw withoutEvents(`deploying ${service}`, error) ?? error;
-  }
 }

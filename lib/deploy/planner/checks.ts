@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
-import { assertOwn, membersOf } from "../app/mod.ts";
+import { assertOwn } from "../app/mod.ts";
 import { discardedFiles, lookedOf, replacesContainer } from "../verification/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
@@ -20,7 +20,7 @@ import { checkPruning } from "./prune.ts";
 import { checkPublicPorts } from "./public_ports.ts";
 import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
-import { checkGuardChanges, checkOlderNodes } from "./site_guards.ts";
+import { checkGuardChanges } from "./site_guards.ts";
 import { checkSticky } from "./sticky_advice.ts";
 import { checkTypes } from "./type_check.ts";
 import { checkUnappliedFiles } from "./unapplied_files.ts";
@@ -47,7 +47,6 @@ interface Check {
  * another deploy may have taken a name, and the secrets of a service that is not deployed yet expire.
  */
 const CHECKS: readonly Check[] = [
-  { run: checkAgent, alone: [], inApp: ["read"] },
   { run: checkOwners, alone: ["built"], inApp: ["read", "locked"] },
   { run: checkPrefix, alone: ["built"], inApp: ["read", "locked"] },
   { run: checkGuards, alone: ["built"], inApp: [] },
@@ -57,7 +56,6 @@ const CHECKS: readonly Check[] = [
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkPublicPorts, alone: ["built"], inApp: ["built"] },
   { run: checkPasswords, alone: ["built"], inApp: ["built"] },
-  { run: checkOlderNodes, alone: ["built"], inApp: ["built"] },
   { run: checkSticky, alone: ["built"], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
   { run: checkJoining, alone: [], inApp: ["previewed"] },
@@ -104,11 +102,6 @@ async function checkOwners(context: Context, { scope, owner, packages }: Draft):
   for (const one of owners) report(context, "owned-by-app", one.service, ownerText(one));
 }
 
-/** Throws if the agent is too old for applications. */
-async function checkAgent({ agent }: Context, { scope }: Draft): Promise<void> {
-  if (scope !== undefined) await membersOf(agent, scope.app);
-}
-
 async function checkStopped(context: Context, { services, options }: Draft): Promise<void> {
   const { agent } = context;
   for (const { action, kept, built: { service } } of options.instances === 0 ? [] : services) {
@@ -129,7 +122,6 @@ async function checkKeptImages({ agent }: Context, { services, options }: Draft)
 async function checkUnsavedData(context: Context, { services }: Draft): Promise<void> {
   const replaced = services.filter(({ action, built, previews }) =>
     action === "update" && previews.some(({ preview }) => {
-      if (preview === undefined) return false;
       const change = preview.changes.find(({ key }) => key === "image");
       const wasImage = change === undefined
         ? programSettings(built.config).image !== undefined

@@ -1,7 +1,7 @@
 import { type AppNames, nameList, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { type BuiltPackage, dataSettings, packageManifest } from "../../package/mod.ts";
-import { unlessTooOld, withoutStage } from "../../service/agent_client/mod.ts";
+import { withoutStage } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 import { otherName } from "./prefix_checks.ts";
@@ -13,7 +13,7 @@ export async function checkData(context: Context, draft: Draft): Promise<void> {
   const { owner, app, services } = draft;
   const created = services.filter(({ action, source }) => action === "create" && typeof source === "string")
     .map(({ built }) => built.service);
-  const members = created.length === 0 ? [] : await unlessTooOld(agent.appMembers()) ?? [];
+  const members = created.length === 0 ? [] : await agent.appMembers();
   const formerOwners = new Map(members.map(({ service, app }) => [service, withoutStage(app)]));
   if (owner === undefined && !created.some((service) => formerOwners.has(service))) return;
   const left = app?.order.left ?? [];

@@ -4,13 +4,7 @@ import { type Handling, NO_EVENTS } from "../../schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
 import type { Capacity, Member } from "../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
-import {
-  type DeclaredEvents,
-  eventIncompatibilities,
-  type Party,
-  readParties,
-  withoutEvents,
-} from "../../service/mod.ts";
+import { type DeclaredEvents, eventIncompatibilities, type Party, readParties } from "../../service/mod.ts";
 import { backlogWarnings, knownParties } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
@@ -34,9 +28,7 @@ export async function checkEvents(context: Context, { packages, services, app, o
   }));
   for (const built of packages) {
     if (services.some((one) => one.built === built && one.action === "unchanged")) continue;
-    const problems = await problemsOf(here, built, together).catch((error: unknown) => {
-      throw withoutEvents(`deploying ${built.service}`, error) ?? error;
-    });
+    const problems = await problemsOf(here, built, together);
     if (problems.length === 0) continue;
     if (!options.force) throw refusalFor(problems);
     report(context, "event-problems-forced", built.service, problemLines(problems));
@@ -108,7 +100,7 @@ async function needsProblems(context: Context, { service, events, eventPlaces }:
   return [];
 }
 
-/** Returns a node's capacity, or undefined if the node is unreachable, too old, or not managed by this node. */
+/** Returns a node's capacity, or undefined if the node is unreachable or not managed by this node. */
 async function capacityOf({ id }: Member): Promise<Capacity | undefined> {
   try {
     await using agent = await connectToAgent({ node: id, timeoutMs: ASK_MS_MAX });

@@ -16,8 +16,8 @@ export async function checkKeptDatabases(context: Context, { packages }: Draft):
     const before = await askOfDeployed(
       context.agent,
       service,
-      // The deployed package may be large although the new one is not. An older agent has no pages, and no large package.
-      (deployed) => storedFiles(context.agent, deployed, true).catch(() => storedFiles(context.agent, deployed, false)),
+      // The deployed package may be large although the new one is not.
+      (deployed) => storedFiles(context.agent, deployed, true),
     );
     for (const { name, seed, isDeclared } of seeds) {
       if (before?.[seed] === undefined || before[seed] === manifest.files[seed]) continue;

@@ -7,7 +7,6 @@ import {
   packagedApps,
   type ServiceOwner,
   serviceOwners,
-  unlessTooOld,
   withoutStage,
 } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
@@ -87,7 +86,7 @@ async function findRenames(agent: AgentClient, app: AppNames, services: readonly
   const owners: ServiceOwner[] = isAdded
     ? await nameOwners(agent, old)
     : (await packagedApps(agent, old)).filter((one) => one.hasPrefix);
-  const members = isAdded ? await unlessTooOld(agent.appMembers()) ?? [] : [];
+  const members = isAdded ? await agent.appMembers() : [];
   return pairs.flatMap((pair): Rename[] => {
     const current = owners.find(({ service }) => service === pair.from);
     const last = current ?? members.find(({ service }) => service === pair.from);

@@ -1,7 +1,6 @@
 import { type AppNames, CellError, nameList } from "../../base/mod.ts";
 import type { ServiceLinks } from "../../project/app/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
-import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 import { deployedMembers } from "../app/mod.ts";
 import { callersOf, removalWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
@@ -19,7 +18,7 @@ export async function checkPruning(context: Context, draft: Draft): Promise<void
     await assertPrunable(context, service, force ? [] : [...siblings, ...callersOf(service, await app.outside())]);
     // The deploy copies a generated secret to the services that list it, as after a renaming.
     const copied = packages.flatMap(({ config }) => generatedSecretsOf(owner, config));
-    const lost = (await context.agent.secretsLostWith(service, [...app.order.left]).catch(ignoreOlderServer) ?? [])
+    const lost = (await context.agent.secretsLostWith(service, [...app.order.left]))
       .filter((name) => !copied.includes(name));
     if (lost.length === 0) continue;
     throw new CellError(

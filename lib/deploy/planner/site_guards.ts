@@ -1,7 +1,5 @@
 /** The checks of `password` and `allow_from`. Each worker applies those of its release, and the gateway those of any release. */
-import { CellError, conditionFor, tooOldFor } from "../../base/mod.ts";
-import { programSettings } from "../../package/mod.ts";
-import { askNodes, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import { mergedChanges } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
@@ -14,7 +12,7 @@ const GUARDS = [
 /** Refuses to keep a release without a guard beside a release with one, and warns that a first guard may be undone. */
 export function checkGuardChanges(context: Context, { services, options }: Draft): void {
   for (const { previews, built: { service } } of services) {
-    const changes = mergedChanges(previews.filter(({ preview }) => !preview?.isNew));
+    const changes = mergedChanges(previews.filter(({ preview }) => !preview.isNew));
     for (const { name, pending } of GUARDS) {
       const change = changes.find(({ key }) => key === `http.${name}`);
       const fact = change && conflictOf(service, name, change);
@@ -43,30 +41,4 @@ function conflictOf(
   return name === "allow_from"
     ? `${service} changes its ${name}, and each release refuses the other's visitors`
     : undefined;
-}
-
-/**
- * Refuses `allow_from` while a node that is too old for it runs the site. The deploy would pass that node over, and its
- * gateway would go on serving everybody. The cluster removes the replicas of a kept service from such a node by itself.
- */
-export async function checkOlderNodes({ agent }: Context, { packages }: Draft): Promise<void> {
-  for (const { service, config } of packages) {
-    if (programSettings(config).http?.allowFrom === undefined || await findKept(agent, service) !== null) continue;
-    const members = (await unlessTooOld(agent.members()) ?? []).filter(({ isSelf, state }) =>
-      !isSelf && state === "alive"
-    );
-    const answers = await askNodes(
-      members,
-      async (other) =>
-        await unlessTooOld(other.unfitFor([conditionFor("0.4.0")])) !== null &&
-        (await other.status()).services.some(({ name }) => name === service),
-    );
-    const node = answers.find(({ value }) => value)?.member.name;
-    if (node === undefined) continue;
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `deploying ${service}: it would stay open on ${node}, which ${tooOldFor("allow_from")}. ` +
-        `Upgrade that node, or run: cell rm ${service} --on ${node}`,
-    );
-  }
 }

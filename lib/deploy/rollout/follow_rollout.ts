@@ -103,22 +103,15 @@ function requireSuccess(
   return kept;
 }
 
-/**
- * Returns the nodes that report no status for the service because they are unreachable or too old. The former catch up
- * when they return.
- */
+/** Returns the nodes that report no status for the service because they are unreachable. They catch up when they return. */
 async function absentNodes(agent: AgentClient, { holders, bundleNodes = [] }: KeptService): Promise<AbsentNode[]> {
   const { nodes } = await agent.fleet();
-  return nodes.filter(({ id }) => !holders.some(({ nodeId }) => nodeId === id)).flatMap(({ name, isLive, canKeep }) => {
-    if (bundleNodes.includes(name)) return [];
-    if (!isLive) {
-      return [{
-        node: name,
-        reason: `is not reachable from here. Perhaps ${name} is off; it catches up when it is back`,
-      }];
-    }
-    return canKeep ? [] : [{ node: name, reason: "gets no replica: its cell is too old for kept services" }];
-  });
+  return nodes.filter(({ id, name, isLive }) =>
+    !isLive && !bundleNodes.includes(name) && !holders.some(({ nodeId }) => nodeId === id)
+  ).map(({ name }) => ({
+    node: name,
+    reason: `is not reachable from here. Perhaps ${name} is off; it catches up when it is back`,
+  }));
 }
 
 function outcomeOf(

@@ -4,34 +4,27 @@
  */
 import { CellError, didYouMean, onOption } from "../../base/mod.ts";
 import type { KeepAnswer, KeptRelease } from "../../service/agent_api/mod.ts";
-import { type AgentClient, keptNames, sayingWhere, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, keptNames, sayingWhere } from "../../service/agent_client/mod.ts";
 import { warnOfPorts, warnOfUnchangedNodes } from "../consequences/mod.ts";
 import { type Context, type RepeatOutcome, report, type SettleOptions } from "../model/mod.ts";
 import { followRelease, othersBeside } from "./follow_progress.ts";
 
 /**
  * Returns a service's releases on the node of `agent`, newest first. Throws NOT_FOUND, with similar names or the nodes
- * that have the service, and FAILED_PRECONDITION if the agent is too old.
+ * that have the service.
  */
 export function requireReleases(agent: AgentClient, service: string, on: string | undefined): Promise<KeptRelease[]> {
   return sayingWhere(service, on, async () => {
-    const releases = await unlessTooOld(agent.releases(service));
-    if (releases !== undefined && releases.length > 0) return releases;
+    const releases = await agent.releases(service);
+    if (releases.length > 0) return releases;
     const { node, services } = await agent.status();
     const names = services.map(({ name }) => name);
     if (!names.includes(service)) {
       const near = didYouMean(service, [...names, ...await keptNames(agent)].filter((name) => name !== service));
       throw new CellError("NOT_FOUND", `no service named ${service} is kept, or deployed here.${near}`);
     }
-    if (releases === undefined) throw tooOldFor(node, "a service that is not kept");
     throw new CellError("NOT_FOUND", `the cluster's records of ${service} do not count on ${node}. Deploy it again.`);
   });
-}
-
-/** The error for an agent that lacks a method. */
-export function tooOldFor(node: string, what: string): CellError {
-  const advice = "Install this binary there, then: cell restart nucleus";
-  return new CellError("FAILED_PRECONDITION", `the agent of ${node} is too old to do this for ${what}. ${advice}`);
 }
 
 /**

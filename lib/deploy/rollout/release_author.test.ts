@@ -25,9 +25,9 @@ test("a change without a release has a user too", async () => {
   expect(calls).toEqual([["web", 0, { user: expect.any(String) }]]);
 });
 
-test.each([["UNIMPLEMENTED", 0], ["INTERNAL", 1]] as const)("an agent's %s gives %d warnings", async (code, count) => {
+test("an agent's failure is only a warning", async () => {
   const events: unknown[] = [];
-  const agent = { attributeRelease: () => Promise.reject(new CellError(code, "no")) };
+  const agent = { attributeRelease: () => Promise.reject(new CellError("INTERNAL", "no")) };
   await attribute({ agent, emit: (event) => void events.push(event) }, { service: "web" });
-  expect(events).toHaveLength(count);
+  expect(events).toHaveLength(1);
 });

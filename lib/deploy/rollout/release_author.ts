@@ -11,7 +11,6 @@ import {
   type ReleaseAuthor,
   type SourceCommit,
 } from "../../service/agent_api/mod.ts";
-import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 import { type DeploySource, report, type Reporter } from "../model/mod.ts";
 import { gitOutput } from "./git_output.ts";
 
@@ -28,7 +27,7 @@ export async function attribute(
   author: ReleaseAuthor = { user: userName() },
 ): Promise<void> {
   if (action === "unchanged") return;
-  await context.agent.attributeRelease(service, release, author).catch(ignoreOlderServer).catch((error: unknown) => {
+  await context.agent.attributeRelease(service, release, author).catch((error: unknown) => {
     const text = `${service}: the history may lack the author of this change: ${toCellError(error).message}`;
     report(context, "author-unrecorded", service, text);
   });

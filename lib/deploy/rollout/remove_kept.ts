@@ -1,6 +1,6 @@
 import { HOUR, nameList } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
-import { type AgentClient, findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";
 import { attribute } from "./release_author.ts";
@@ -39,8 +39,8 @@ export async function losesBackupKey(agent: AgentClient, service: string): Promi
  * Warns if a species (one version of the service's API) that is about to be removed was called within the last hour.
  */
 async function warnOfCallers(context: Context, service: string, species: string): Promise<void> {
-  const uses = await unlessTooOld(context.agent.speciesUse(service));
-  const callers = uses?.find((use) => use.species === species)?.callers
+  const uses = await context.agent.speciesUse(service);
+  const callers = uses.find((use) => use.species === species)?.callers
     .filter(({ lastCallAt }) => Date.now() - lastCallAt.getTime() < RECENT_CALL_MS).map((caller) => caller.service);
   if (!callers?.length) return;
   const text = `${nameList(callers)} called this species within the last hour, and such calls fail from now on. ` +

@@ -76,8 +76,7 @@ export function survivorText(kept: KeptService): string {
 
 /**
  * After a failed release was undone, describes whether the service's replica count and placement are back to those of
- * `before`. They differ if a command such as `cell scale` ran during the roll-out, or if an older agent recorded the
- * deploy.
+ * `before`. They differ if a command such as `cell scale` ran during the roll-out.
  */
 export function resizedText(before: KeptService | null, kept: KeptService): string {
   if (before === null || before.release === null || before.isRollingOut) return "";

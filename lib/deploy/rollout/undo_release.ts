@@ -12,7 +12,7 @@ export async function undoRelease(context: Context, release: PreviewedRelease): 
   const { placement, previews, built: { service, sha256 } } = release;
   // A deploy that has only changed the number of instances has no release of its own to undo.
   const replacing = previews.filter(({ preview }) =>
-    preview?.isNew === false && preview.changes.some(({ key }) => key === "package" || key.startsWith("env."))
+    !preview.isNew && preview.changes.some(({ key }) => key === "package" || key.startsWith("env."))
   );
   return await Promise.all(replacing.map(async ({ node }) => {
     const where = node === undefined ? "" : ` on ${node}`;

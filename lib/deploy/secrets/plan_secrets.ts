@@ -2,10 +2,8 @@ import { CellError, nameList, plainName } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { dataSettings, type ServiceConfig } from "../../package/mod.ts";
 import type { SecretHolder } from "../../service/agent_api/mod.ts";
-import { unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type AppScope, deployedMembers, membersOf } from "../app/mod.ts";
 import { type Context, type DeployOptions, report, type Step } from "../model/mod.ts";
-import { tooOldFor } from "../rollout/mod.ts";
 import { chooseOrigin, heldProblem, type Origin, type ServiceFacts } from "./choose_origin.ts";
 import { findRetained } from "./retain_secrets.ts";
 import { serviceFacts } from "./service_facts.ts";
@@ -43,8 +41,7 @@ export async function planSecrets(
       env: {},
       backup: null,
     }));
-  const found = await unlessTooOld(agent.findSecrets([...own, ...left]));
-  if (found === undefined) throw tooOldFor((await agent.status()).node, "generated secrets");
+  const found = await agent.findSecrets([...own, ...left]);
   const held = new Map(found.held.map((secret) => [secret.name, secret]));
   const lacksOf = ({ service, names }: SecretHolder): string[] =>
     isDeployed(service) ? names.filter((name) => !held.get(name)?.services.includes(service)) : [];

@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import { type AgentClient, answeringMembers, askNodes, ignoreOlderServer } from "../../service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes } from "../../service/agent_client/mod.ts";
 import { findFiles } from "../app/mod.ts";
 import type { Retained } from "./choose_origin.ts";
 
@@ -16,7 +16,7 @@ export async function retainSecrets(
 ): Promise<{ retained: string[]; lost: string[] }> {
   const last = new Map<string, string[]>();
   for (const service of services) {
-    const names = await agent.secretsLostWith(service, [...services]).catch(ignoreOlderServer) ?? [];
+    const names = await agent.secretsLostWith(service, [...services]);
     if (names.length > 0) last.set(service, names);
   }
   const files = await findFiles(agent, [...last.keys()]);

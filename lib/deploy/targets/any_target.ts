@@ -73,6 +73,6 @@ async function releaseWithBackup(
 
 function isFirstWithData({ previews }: PreviewedRelease): boolean {
   return previews.some(({ preview }) =>
-    preview?.isNew || preview?.changes.some(({ key, before }) => key === "data" && before === null)
+    preview.isNew || preview.changes.some(({ key, before }) => key === "data" && before === null)
   );
 }

@@ -1,7 +1,7 @@
 import { CellError, hasReason, toCellError, UsageError } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET, beforeReleaseOf, dataSettings, packageManifest } from "../../package/mod.ts";
 import type { DeployPreview, KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
-import { findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { findKept } from "../../service/agent_client/mod.ts";
 import {
   fewNodesWarnings,
   mergedChanges,
@@ -65,16 +65,9 @@ export async function previewInCluster(
     if (!prepared.foundsStore || before !== null || !hasReason(error, "no-store")) throw error;
     return previewBeforeStore(context, request);
   });
-  // An agent that is too old to preview would ignore the canary's share, and send all calls to the new release.
-  if (preview === undefined && request.canary !== undefined) {
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      "--canary: the agent is too old for canaries of kept services. Upgrade it first",
-    );
-  }
   if (before?.copies !== undefined && !built.hasConfig) throw noConfigError(service);
   if (before === null) {
-    if (options.dryRun && preview?.isNew === false) {
+    if (options.dryRun && !preview.isNew) {
       report(context, "would-adopt", service, `${service} would be taken over from a deployment by hand`);
     }
     const { allow, capsid } = packageManifest(request.package);
@@ -92,9 +85,9 @@ async function sendAndPreview(
   { built }: Prepared,
   request: KeepRequest,
   before: KeptService | null,
-): Promise<DeployPreview | undefined> {
+): Promise<DeployPreview> {
   const { agent } = context;
-  const preview = () => namingBreaks(context, request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
+  const preview = () => namingBreaks(context, request.service, () => agent.previewKeep(request), ADVICE);
   if (context.remote === undefined) return await preview();
   const sendFirst = () => sendPackage(agent, built).then(preview);
   return await (before?.releases[0]?.package === built.sha256 ? preview().catch(sendFirst) : sendFirst());

@@ -1,6 +1,5 @@
 import { packageSchema, readArchive } from "../../package/mod.ts";
 import type { DeployAnswer, DeployPreview, InstallRequest } from "../../service/agent_api/mod.ts";
-import { unlessTooOld } from "../../service/agent_client/mod.ts";
 import { reportChanges } from "../consequences/mod.ts";
 import type { Context, ReleaseOptions } from "../model/mod.ts";
 import { attribute } from "../rollout/mod.ts";
@@ -23,14 +22,8 @@ export async function installReleases(
   for (const { package: sha256 } of isLocalAgent(context, options) ? [] : requests) {
     await agent.storePackage(sha256, readArchive(sha256));
   }
-  const known = await unlessTooOld(agent.previewInstall(requests));
-  await reportChanges(
-    context,
-    (known ?? [undefined]).map((preview) => ({ preview })),
-    packages,
-    options.dryRun === true,
-  );
-  const previews = known ?? [];
+  const previews = await agent.previewInstall(requests);
+  await reportChanges(context, previews.map((preview) => ({ preview })), packages, options.dryRun === true);
   if (options.dryRun) return { previews };
   await confirm();
   const answers = await agent.install(requests);

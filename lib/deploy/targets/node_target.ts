@@ -43,7 +43,7 @@ export async function previewOnNode(
   }
   if (typeof source === "string") await warnOfFilesElsewhere(context, service);
   const preview = await previewPackage(context, request, options);
-  if (options.dryRun && preview?.isSwap) {
+  if (options.dryRun && preview.isSwap) {
     const text = `${service} is deployed already: a deploy makes a release which ${takeoverText(options)}`;
     report(context, "would-swap", service, text);
   }

@@ -20,13 +20,13 @@ export function keepingGuards(
   const omitted = options.filter(({ variable }) => !Object.hasOwn(env, variable));
   assertNoLoss(service, omitted, answers);
   const guards = omitted.filter(({ guard }) => guard);
-  const kept = guards.filter(({ variable }) => answers.some(({ preview }) => preview?.turnsOff?.includes(variable)));
+  const kept = guards.filter(({ variable }) => answers.some(({ preview }) => preview.turnsOff?.includes(variable)));
   for (const option of guards) {
     const { flags } = option;
     if (kept.includes(option)) {
       const text = `${service} keeps ${flags} of the release before. ${negatedFlag(option)} turns it off`;
       report(context, "guards-kept", service, text);
-    } else if (answers.some(({ preview }) => preview?.changes.some(isUnreadable) ?? true)) {
+    } else if (answers.some(({ preview }) => preview.changes.some(isUnreadable))) {
       const why = `the agent cannot tell whether ${service} has ${flags}, and this deploy turns the option off`;
       report(context, "guards-unknown", service, `${why}. To keep it, deploy with ${flags}`);
     }
@@ -35,7 +35,7 @@ export function keepingGuards(
   // added.
   const off = options.filter(({ variable, guard }) => guard && env[variable] === "false");
   const previews = answers.map((answer) => {
-    const stillOff = off.filter(({ variable }) => !answer.preview?.turnsOff?.includes(variable));
+    const stillOff = off.filter(({ variable }) => !answer.preview.turnsOff?.includes(variable));
     return withoutChangesOf([...kept, ...stillOff], answer);
   });
   const added = Object.fromEntries(kept.map(({ variable }) => [variable, "true"]));
@@ -59,10 +59,10 @@ export function withGivenFlags(role: RoleEntry, env: Readonly<Record<string, str
  */
 function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: readonly NodePreview[]): void {
   const lost = omitted.find(({ variable, loss }) =>
-    loss && answers.some(({ preview }) => preview?.turnsOff?.includes(variable))
+    loss && answers.some(({ preview }) => preview.turnsOff?.includes(variable))
   );
   if (lost === undefined) return;
-  const nodes = answers.flatMap(({ node, preview }) => preview?.turnsOff?.includes(lost.variable) ? node ?? [] : []);
+  const nodes = answers.flatMap(({ node, preview }) => preview.turnsOff?.includes(lost.variable) ? node ?? [] : []);
   const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
   throw new CellError(
     "FAILED_PRECONDITION",

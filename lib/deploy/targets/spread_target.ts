@@ -51,7 +51,7 @@ export async function previewSpread(
     }
   })).flat();
   const previews = answers.map(({ member, preview }) => ({ node: member.name, preview }));
-  await warnOfBareNodes(context, request, previews.filter(({ preview }) => preview?.isNew).map(({ node }) => node));
+  await warnOfBareNodes(context, request, previews.filter(({ preview }) => preview.isNew).map(({ node }) => node));
   const previewed = answers.map(({ member }) => member.id);
   return { ...prepared, placement: { kind: "spread", shares, away, previewed }, previews };
 }

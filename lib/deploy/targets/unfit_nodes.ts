@@ -1,7 +1,7 @@
-import { CellError, tooOldFor, unmetText } from "../../base/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import { conditionsOfPackage, type PackageManifest, packageManifest, versionNeeds } from "../../package/mod.ts";
 import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
-import { type AgentClient, askNodes, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes } from "../../service/agent_client/mod.ts";
 import { report, type Reporter } from "../model/mod.ts";
 
 /**
@@ -17,10 +17,7 @@ export async function ableMembers(
   const conditions = conditionsOfPackage(manifest, request.env);
   if (conditions.length === 0) return [...members];
   const answers = await askNodes(members, async (agent) => {
-    const reason = await unlessTooOld(
-      agent.unfitFor(conditions, request.env === undefined ? request.service : undefined),
-    );
-    if (reason === undefined) return unmetText(conditions, {});
+    const reason = await agent.unfitFor(conditions, request.env === undefined ? request.service : undefined);
     // An older agent has no words for a later version's condition, and would only quote it.
     return reason && (await versionRefusal(agent, manifest, request.env) ?? reason);
   });
@@ -55,14 +52,7 @@ async function versionRefusal(
   env: DeployRequest["env"],
 ): Promise<string | undefined> {
   for (const { condition, refusal } of versionNeeds(manifest, env)) {
-    if (await unlessTooOld(agent.unfitFor([condition])) !== null) return refusal;
+    if (await agent.unfitFor([condition]) !== null) return refusal;
   }
-  const wantsSandbox = manifest.capsid !== undefined && manifest.capsid.sandbox !== "off";
-  return wantsSandbox && await predatesSandbox(agent) ? `${tooOldFor("[cell.capsid]")}. Upgrade it` : undefined;
-}
-
-/** Such an agent reads the same format of packages as its successor, and would run the service without any limit. */
-async function predatesSandbox(agent: AgentClient): Promise<boolean> {
-  // A deploy-only key may not call `sandboxes`, but all agents that have such keys have `unfitFor`.
-  return await unlessTooOld(agent.unfitFor([])) === undefined && await unlessTooOld(agent.sandboxes()) === undefined;
+  return undefined;
 }

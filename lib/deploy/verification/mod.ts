@@ -1,6 +1,6 @@
 /**
  * The look with which a deploy ends: it asks the nodes for crashes and for data outside of volumes, and warns of them.
- * `execute` fails a deploy whose service keeps crashing. The look leaves out the nodes that are too old to answer.
+ * `execute` fails a deploy whose service keeps crashing.
  *
  * A healthy deploy makes one call to each node. It waits only for a new program without a port,
  * and for a process that has already crashed once.

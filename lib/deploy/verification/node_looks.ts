@@ -1,6 +1,6 @@
 import { nameList, SECOND, toCellError } from "../../base/mod.ts";
 import type { ServiceLook } from "../../service/agent_api/mod.ts";
-import { type AgentClient, askNodes, findKept, ignoreOlderServer } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes, findKept } from "../../service/agent_client/mod.ts";
 import type { PreviewedRelease } from "../model/mod.ts";
 
 const ANSWER_MS_MAX = 5 * SECOND;
@@ -40,8 +40,7 @@ export async function askLooks(
 ): Promise<Looks> {
   const services = looked.map(({ service }) => service);
   // The nodes get a length of time, because their clocks may differ from this one.
-  const ask = async (one: AgentClient): Promise<ServiceLook[]> =>
-    await one.look(services, performance.now() - sinceMs).catch(ignoreOlderServer) ?? [];
+  const ask = (one: AgentClient): Promise<ServiceLook[]> => one.look(services, performance.now() - sinceMs);
   try {
     if (looked.every(({ where }) => where === "node")) {
       return { looks: (await ask(agent)).map((look) => ({ ...look, node: undefined })), failure: undefined };

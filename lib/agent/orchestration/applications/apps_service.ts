@@ -141,7 +141,7 @@ export class AppsService implements AppsApi {
       // Ask the node outside the command's RPC call, because the leases must still be released after that call was
       // cancelled.
       const ask = async () => await this.cluster.network?.remoteNodes.agentOf(id).leaseApp(app, token, isWanted) ?? "";
-      // Skip a node that is too old, is unreachable, or does not accept this node as a manager.
+      // Skip a node that is unreachable or does not accept this node as a manager.
       return await outsideCalls(ask).catch(() => "");
     });
   }

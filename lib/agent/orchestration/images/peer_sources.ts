@@ -1,7 +1,5 @@
-import { CellError } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import type { BlobSource } from "../../../image/store/mod.ts";
-import { isTooOld } from "../../../service/agent_client/mod.ts";
 import { distanceMs } from "../../../vivaldi/mod.ts";
 
 /** Returns the other live nodes as sources of blobs, the nearest first. */
@@ -14,12 +12,6 @@ export function peerSources({ network }: Cluster): BlobSource[] {
   const rttMs = (id: string): number => own && places.get(id) ? distanceMs(own, places.get(id)!) : Number.MAX_VALUE;
   return members.filter(({ isSelf }) => !isSelf).sort((a, b) => rttMs(a.id) - rttMs(b.id)).map(({ id, name }) => ({
     name,
-    async *read(digest, offset, signal) {
-      try {
-        yield* remoteNodes.agentOf(id).imageBlob(digest, offset, signal);
-      } catch (error) {
-        throw isTooOld(error) ? new CellError("NOT_FOUND", "it is too old for images", { cause: error }) : error;
-      }
-    },
+    read: (digest, offset, signal) => remoteNodes.agentOf(id).imageBlob(digest, offset, signal),
   }));
 }

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../../service/agent_api/mod.ts";
-import { CellError, counted, programsIn, STAGE_CONDITION, unmetText } from "../../../base/mod.ts";
+import { CellError, counted, programsIn } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
+import type { DeployPort, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import {
   assertDatabasesArrive,
@@ -38,7 +38,6 @@ export class DeployChecks implements DeployPort {
   constructor(
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
-    private readonly fleet: Fleet,
     private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver" | "inheritedConditions">,
   ) {}
 
@@ -57,7 +56,6 @@ export class DeployChecks implements DeployPort {
     if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
       throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
     }
-    if (packageManifest(request.package).stage !== undefined) await this.#assertStoreKnowsStages(service);
     await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
     await waitForSecretsTrial(this.local.supervisor, service);
     await this.assertHostsFree(service, request.package, request.takesHostsFrom ?? []);
@@ -198,21 +196,6 @@ export class DeployChecks implements DeployPort {
     if (old === undefined) return undefined;
     await this.#manifestOf(service, old.package);
     return await packageSchema(old.package);
-  }
-
-  /**
-   * Throws if a member of the Raft store is too old to separate stages, such as staging, from production. It would
-   * serve production's keys to a stage's client that does not map the keys itself.
-   */
-  async #assertStoreKnowsStages(service: string): Promise<void> {
-    await this.fleet.informed();
-    const members = await this.cluster.overview.instances("consensus");
-    const old = this.fleet.nodes().filter(({ id, labels }) =>
-      members.some(({ nodeId }) => nodeId === id) && unmetText([STAGE_CONDITION], labels) !== undefined
-    ).map(({ name }) => name).join(", ");
-    if (old === "") return;
-    const why = `the store runs on ${old} with a cell that is too old to keep a stage out of production's keys`;
-    throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Upgrade cell there first`);
   }
 
   async #manifestOf(service: string, sha256: string): Promise<ReturnType<typeof packageManifest>> {

@@ -60,8 +60,7 @@ export class TakeoverSettings {
     const failures: string[] = [];
     const found = (await Promise.all(nodes.map(async (node) => {
       const settings = await this.#ask(node, service).catch((error: unknown) => {
-        const { code, message } = toCellError(error);
-        failures.push(`${node.name}: ${code === "NOT_FOUND" ? "its cell is too old to hand them over" : message}`);
+        failures.push(`${node.name}: ${toCellError(error).message}`);
       });
       return settings ? [{ name: node.name, settings }] : [];
     }))).flat();
