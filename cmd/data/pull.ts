@@ -111,7 +111,7 @@ async function openPlace(place: string): Promise<Repository> {
   const own = await Repository.open(place, process.env, "command");
   const [folder] = /(?<=\/)data\/[^/]+$/.exec(place) ?? [];
   if (folder === undefined || await own.generations().then(() => true, () => false)) return own;
-  const { ClusterKey, secretOfFolder } = await import("../../lib/agent/cluster_backup/place/mod.ts");
+  const { ClusterKey, secretOfFolder } = await import("../../lib/backup/cluster/place/mod.ts");
   const { writerKeys } = await ClusterKey.derive(process.env[BACKUP_KEY_SECRET]!);
   return await Repository.open(
     place,

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { StateStore } from "../../lib/agent/state/mod.ts";
+import { StateStore } from "../../lib/state/mod.ts";
 import { CellError, holdsWithin, MS, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { home, logsDirectory, nodeFile, NUCLEUS, ownerOf, runDirectory, stateFile } from "../../lib/host/home/mod.ts";
 import { lastLines } from "../../lib/host/logs/mod.ts";

@@ -5,7 +5,7 @@ import {
   printAnswer,
   restoreCluster,
   type RestoreRequest,
-} from "../../lib/agent/cluster_backup/restore/mod.ts";
+} from "../../lib/backup/cluster/restore/mod.ts";
 import { awaitRestoredServices } from "../node/restored_services.ts";
 import { startAgent } from "../node/start_agent.ts";
 

@@ -1,4 +1,4 @@
-import { runWorker } from "../../lib/agent/worker/mod.ts";
+import { runWorker } from "../../lib/worker/mod.ts";
 import type { Package } from "../../lib/package/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import type { Program } from "../command/command.ts";

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { counted, formatSize, UsageError } from "../../lib/base/mod.ts";
-import { writeBackup } from "../../lib/agent/backup/mod.ts";
+import { writeBackup } from "../../lib/backup/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";

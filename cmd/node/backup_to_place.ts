@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { ClusterKey } from "../../lib/agent/cluster_backup/place/mod.ts";
+import { ClusterKey } from "../../lib/backup/cluster/place/mod.ts";
 import { CellError, MINUTE, MS, nameList, pollWithin, tooOldFor, UsageError } from "../../lib/base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 import type { ClusterBackupStatus } from "../../lib/service/agent_api/mod.ts";

@@ -1,4 +1,4 @@
-import { examineMachine, type FindingStatus } from "../../lib/agent/doctor/mod.ts";
+import { examineMachine, type FindingStatus } from "../../lib/doctor/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";

@@ -1,7 +1,7 @@
 import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, askFleet, askNodes } from "../../lib/service/agent_client/mod.ts";
 import { nameList, SECOND } from "../../lib/base/mod.ts";
-import { type Check, type Finding, ok, warn } from "../../lib/agent/doctor/mod.ts";
+import { type Check, type Finding, ok, warn } from "../../lib/doctor/mod.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "../observe/mixed_releases.ts";
 import { refusedText } from "../observe/fleet_status_lines.ts";
 import { tryAgent } from "../options/optional_agent.ts";

@@ -5,13 +5,8 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { TemporaryFolder } from "../../lib/agent/backup/mod.ts";
-import {
-  hostFoldersOf,
-  restoreCluster,
-  type RestoreRequest,
-  resultIn,
-} from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { TemporaryFolder } from "../../lib/backup/home/mod.ts";
+import { hostFoldersOf, restoreCluster, type RestoreRequest, resultIn } from "../../lib/backup/cluster/restore/mod.ts";
 import { CellError, nameList } from "../../lib/base/mod.ts";
 import { packagesDirectory } from "../../lib/host/home/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { restoreBackup } from "../../lib/agent/backup/mod.ts";
+import { restoreBackup } from "../../lib/backup/home/mod.ts";
 import { counted, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";

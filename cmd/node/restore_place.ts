@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { forgetDownloads, planRestore, restoreCluster } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { forgetDownloads, planRestore, restoreCluster } from "../../lib/backup/cluster/restore/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { runningAgent } from "../../lib/service/agent_client/mod.ts";

@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { readRestoreRecord, type RestorePlan, restoreRecordFile } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { readRestoreRecord, type RestorePlan, restoreRecordFile } from "../../lib/backup/cluster/restore/mod.ts";
 import { usedServicesOf } from "../../lib/agent/supervisor/mod.ts";
 import { CellError, holdsWithin, MINUTE, MS, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";

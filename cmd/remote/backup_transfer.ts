@@ -1,7 +1,7 @@
 /** The client side and the server side of `cell backup --remote`. */
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } from "../../lib/agent/backup/mod.ts";
+import { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } from "../../lib/backup/home/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { cacheDirectory } from "../../lib/host/home/mod.ts";
 import type { RpcClient } from "../../lib/rpc/mod.ts";

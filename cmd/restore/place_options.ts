@@ -1,6 +1,6 @@
 /** The place, credentials and key that `cell backup --to`, `cell restore` and `cell setup --restore` take. */
 import { isAbsolute, normalize } from "node:path";
-import type { RestoreRequest } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import type { RestoreRequest } from "../../lib/backup/cluster/restore/mod.ts";
 import { UsageError } from "../../lib/base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 import { environmentOf } from "../options/env_options.ts";

@@ -1,4 +1,4 @@
-import type { PlannedService, RestorePlan } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import type { PlannedService, RestorePlan } from "../../lib/backup/cluster/restore/mod.ts";
 import { nameList } from "../../lib/base/mod.ts";
 import { shellText } from "../../lib/schema/json/mod.ts";
 import { localTime } from "../options/time.ts";

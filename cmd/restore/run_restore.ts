@@ -1,4 +1,4 @@
-import type { PlannedRestore, RestorePlan, RestoreRequest } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import type { PlannedRestore, RestorePlan, RestoreRequest } from "../../lib/backup/cluster/restore/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";

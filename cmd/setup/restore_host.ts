@@ -1,4 +1,4 @@
-import { type RestorePlan, type RestoreRequest, resultIn } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import { type RestorePlan, type RestoreRequest, resultIn } from "../../lib/backup/cluster/restore/mod.ts";
 import { AGENT_BINARY, UNIT } from "../remote/setup_layout.ts";
 import type { RestoreHost } from "../restore/run_restore.ts";
 import { AS_AGENT } from "./host_facts.ts";

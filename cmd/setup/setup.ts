@@ -5,7 +5,7 @@
  */
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../lib/base/mod.ts";
-import type { RestoreRequest } from "../../lib/agent/cluster_backup/restore/mod.ts";
+import type { RestoreRequest } from "../../lib/backup/cluster/restore/mod.ts";
 import { nodeFileText, nodeIdOfHost } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";

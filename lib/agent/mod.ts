@@ -2,7 +2,7 @@
  * The node agent, which keeps the services of this machine running. Its command and its service are named `nucleus`.
  *
  * **There are three kinds of state.**
- * - The desired state is in `state.db` (`state/`). Only validated requests change it.
+ * - The desired state is in `state.db` (`lib/state`). Only validated requests change it.
  * - The running processes are known by their locks in `run/` and their pids. The kernel maintains those, so they stay
  *   correct after any crash.
  * - The progress toward the desired state, such as back-off, missed heartbeats or a candidate under observation, is in
@@ -20,14 +20,9 @@
  * **The parts.** Each imports only parts that stand above it in this list.
  *
  *     core/           the state machine, without I/O, that decides which processes run
- *     state/          the desired state in SQLite
  *     crash_log/      finds in an instance's log why it ended
- *     rest/           keeps the agent and the roles small while they are idle
- *     worker/         the process of one instance
  *     socket_bridge/  a Unix socket for a service on another node
  *     images/         gets container images from other nodes and from registries
- *     backup/         saves a home in one file, and restores it
- *     doctor/         the checks of `cell doctor`
  *     process/        starts, signals and finds the workers' processes
  *     deployed/       the deployed services and their settings, in memory
  *     tasks/          runs one command as a process of a service: `cell exec`, `before_release`
@@ -40,7 +35,6 @@
  *     ownership/      decides, without I/O, whether this node may run a service and own its data
  *     copies/         ties that decision to the copies on disk, the store and the other nodes
  *     orchestration/  ties the fleet to the supervisor
- *     cluster_backup/ backs the cluster up to a bucket or folder, and restores a node from there
  *     open_adapter/   ties the open network to the agent
  *     upgrade/        replaces the binary, and rolls the node back if that fails
  *     daemon/         the agent's own process, which puts the other parts together

@@ -3,6 +3,7 @@
  * talks to another node.
  *
  *     sys/         the system calls that the runtime lacks: locks, shared memory, sockets, processes, confinement
+ *     rest/        keeps the agent and the roles small while they are idle
  *     executable/  compiles Cell's executable for any platform, and downloads the runtime for it
  *     toml/        reads `cell.toml` and `node.toml` by a table of their keys
  *     file_trust/  whether a file near a source, such as its tsconfig.json, could be another user's

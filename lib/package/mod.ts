@@ -99,3 +99,4 @@ export { assertDatabasesArrive, keptDatabaseError, seededDatabases } from "./see
 export { imageOfPackage } from "./image_of_package.ts";
 export type { DeployedImports } from "./unchanged_imports.ts";
 export { assertNothingBesideCode } from "./written_beside_code.ts";
+export { digestsOf, imagesOf, type ReleaseImage } from "./release_image.ts";

@@ -26,8 +26,8 @@ const ALLOWED: Readonly<Record<string, number>> = {
   // Only the layout of a text depends on it, mostly so that it says nothing twice.
   "cmd/call/invocation.ts": 1,
   "cmd/cli/parse_command.ts": 1,
-  "lib/agent/backup/backup_error.ts": 1,
-  "lib/agent/doctor/checks/agent_check.ts": 1,
+  "lib/backup/home/backup_error.ts": 1,
+  "lib/doctor/agent_check.ts": 1,
   "lib/deploy/app/restore_steps.ts": 1,
   "lib/host/logs/log_file.ts": 1,
   "lib/registry/verify_release.ts": 1,

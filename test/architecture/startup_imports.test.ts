@@ -15,7 +15,7 @@ const CHEAP_MODULES = ["bun", "node:fs", "node:module", "node:os", "node:path"];
 const HEAVY_FILES = [
   /^cmd\/guide\//,
   /^cmd\/(?:cli\/commands|command\/command|command\/report_error)\.ts$/,
-  /^lib\/(?:service\/agent_client|cluster|fleet|codegen|events|registry|agent(?!\/worker\/))\//,
+  /^lib\/(?:service\/agent_client|cluster|fleet|codegen|events|registry|agent|state|backup|doctor)\//,
   /^lib\/net\/(?:identity|quic|tls)\//,
 ];
 

@@ -57,7 +57,7 @@ import {
 } from "../services/mod.ts";
 import { askGatewayRequests, machineUsage, NodeFindings } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
-import { isLent, type StoredService } from "../state/mod.ts";
+import { isLent, type StoredService } from "../../state/mod.ts";
 import { healthOf, type KnownFinding } from "../../service/findings/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 

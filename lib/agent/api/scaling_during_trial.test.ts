@@ -3,8 +3,8 @@ import { eachInHome } from "../../base/testing/mod.ts";
 import { initHome, stateFile } from "../../host/home/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { samplePackage } from "../services/testing/sample_package.ts";
-import { settingsOf, StateStore, type StoredSettings } from "../state/mod.ts";
-import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
+import { settingsOf, StateStore, type StoredSettings } from "../../state/mod.ts";
+import { RELEASE, SETTINGS } from "../../state/testing/sample_state.ts";
 import { AgentService } from "./agent_service.ts";
 import { ScalingService } from "./scaling_service.ts";
 

@@ -1,6 +1,7 @@
 import { answerWithin, CellError, MINUTE, MS, nameList, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
 import {
   Backup,
+  type BackupPlace,
   BEHIND_MS_MAX,
   foreignSecrets,
   type LackingFiles,
@@ -51,15 +52,6 @@ export interface SecretsSource {
   current(): Promise<Secrets>;
   /** The names that `current` has left out, because their values are not sealed for this node. */
   readonly unreadable: readonly string[];
-}
-
-/** The destination of a service's backup: its own place, or its folder in the cluster's. */
-export interface BackupPlace {
-  readonly place: string;
-  /** A text that changes with the place's key, credentials or writer. */
-  readonly id: string;
-  /** Throws without a key or credentials, and while the writer of the cluster's backup is away. */
-  open(): Promise<Repository>;
 }
 
 /** Backs up a service's data while this node owns it. It uses the settings and secrets of the newest release. */

@@ -1,7 +1,8 @@
 import type { Cluster } from "../../cluster/mod.ts";
+import type { BackupPlace } from "../../data/backup/mod.ts";
 import type { Fleet } from "../../fleet/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
-import type { BackupPlace, SecretsSource } from "./backups.ts";
+import type { SecretsSource } from "./backups.ts";
 
 /** The parts of the agent that data replication uses. */
 export interface DataOptions {

@@ -5,5 +5,5 @@
  */
 export { DataLeases } from "./data_leases.ts";
 export { SyncService } from "./sync_service.ts";
-export type { BackupPlace, SecretsSource } from "./backups.ts";
+export type { SecretsSource } from "./backups.ts";
 export type { DataOptions } from "./data_options.ts";

@@ -74,7 +74,7 @@ export type { Effect, Ending, ExitStatus, Failure, InstanceId, ResourceConflict 
 export { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "./core_options.ts";
 export { START_EXTENSIONS_MAX, SYNC_GRACE_MS } from "./slot.ts";
 export type { FoundInstance } from "./slot_table.ts";
-export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";
+export type { ScalingAdvice, ServiceSpec } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
 export type { InstanceView, ScalingView, ServiceView } from "./status_view_types.ts";
 export { QUICK_FAILURE_MS } from "./crash_loop.ts";

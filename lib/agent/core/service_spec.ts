@@ -1,10 +1,5 @@
+import type { SwapMode } from "../../service/scaling_rules/mod.ts";
 import type { ReleaseTimeouts } from "./core_options.ts";
-
-/**
- * When new instances start: "beside" the old ones, or "after" those have exited, which an exclusive resource requires.
- * "auto" means "beside" until a resource conflict occurs.
- */
-export type SwapMode = "auto" | "beside" | "after";
 
 /** The desired state of one service, as stored in `state.db`. */
 export interface ServiceSpec {

@@ -8,8 +8,8 @@ import { type AgentClient, connectToAgent } from "../../service/agent_client/mod
 import { CellError } from "../../base/mod.ts";
 import { nameOwners } from "../../host/home/mod.ts";
 import { DataLeases } from "../copies/mod.ts";
-import { StateStore } from "../state/mod.ts";
-import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
+import { StateStore } from "../../state/mod.ts";
+import { RELEASE, SETTINGS } from "../../state/testing/sample_state.ts";
 import type { Agent } from "./agent.ts";
 import { hostAgent } from "./host_agent.ts";
 import { FOLLOWERS_MAX } from "../supervisor/progress_followers.ts";

@@ -3,10 +3,10 @@ import { home, initHome, type NodeSettings, restrictSecretFiles, stateFile } fro
 import type { NodeStatus } from "../../service/agent_api/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 import type { AgentProcess } from "../api/mod.ts";
-import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
+import { assertRestoreFinished, recoverRestore } from "../../backup/home/mod.ts";
 import { assertNetworkStarts, findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "../health/mod.ts";
 import { evictStaleAgents } from "../process/mod.ts";
-import { StateStore } from "../state/mod.ts";
+import { StateStore } from "../../state/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { AgentParts } from "./agent_parts.ts";

@@ -7,14 +7,14 @@ import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
 import { SyncService } from "../copies/mod.ts";
-import { FleetWiring, heldBackOf, peerSources } from "../orchestration/mod.ts";
+import { FleetWiring, hasData, heldBackOf, peerSources } from "../orchestration/mod.ts";
 import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../history/mod.ts";
 import { NodeImages } from "../images/mod.ts";
 import { CallAdapter, HostAdapter, LendAdapter } from "../open_adapter/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
-import type { StateStore } from "../state/mod.ts";
+import type { StateStore } from "../../state/mod.ts";
 import { Supervisor } from "../supervisor/mod.ts";
 import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
@@ -28,7 +28,8 @@ import { findInheritance, NodeWorkers } from "./node_workers.ts";
 import { NotifyAdapter } from "./notify_adapter.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { RoleRenewal } from "./role_renewal.ts";
-import { ClusterBackupAdapter, restoredDataAt } from "../cluster_backup/mod.ts";
+import { ClusterBackupAdapter, restoredDataAt } from "../../backup/cluster/mod.ts";
+import { RestoredNode } from "./restored_node.ts";
 
 /** The inputs from which the agent's parts are built. */
 export interface AgentPartsOptions extends AgentOptions {
@@ -62,6 +63,7 @@ export class AgentParts {
   readonly history: HistoryRecorder;
   /** The objects that handle the agent's RPC methods. */
   readonly handlers: readonly object[];
+  readonly #restored: RestoredNode;
 
   constructor(private readonly options: AgentPartsOptions) {
     const { agent, claim, settings, store, log } = options;
@@ -80,18 +82,24 @@ export class AgentParts {
       heldBack,
       log,
       clusterPlaceOf: (service) => this.backup.placeOf(service),
-      restoreWait: (service, sha256) => this.backup.restored.startWait(service, sha256),
+      restoreWait: (service, sha256) => this.#restored.startWait(service, sha256),
       restoredDataAt,
     });
+    this.#restored = new RestoredNode({ local, kept: this.kept, log });
     this.backup = new ClusterBackupAdapter({
-      local,
+      store,
       cluster,
-      kept: this.kept,
-      images: this.images,
+      fleet,
+      artifacts: this.kept.artifacts.manager,
+      restored: this.#restored,
+      readersOf: (service) => this.kept.artifacts.readersOf(service),
+      hasData,
+      hasCopy: (service) => leases.node?.copies.get(service)?.disk.state !== undefined,
+      downloadImage: (image, platforms) => images.download(image, platforms),
       command: options.backupCommand ?? [],
       log,
     });
-    this.events = new EventHubAdapter(local, heldBack, cluster, fleet, settings.id, log, !this.backup.restored.isDrill);
+    this.events = new EventHubAdapter(local, heldBack, cluster, fleet, settings.id, log, !this.#restored.isDrill);
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
     this.notify = new NotifyAdapter(cluster, fleet, log);

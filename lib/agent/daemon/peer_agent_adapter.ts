@@ -8,7 +8,7 @@ import { packageSchema } from "../../package/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { createServer, type RpcServer } from "../../rpc/mod.ts";
 import { isStopped, stoppedError } from "../supervisor/mod.ts";
-import { isLent } from "../state/mod.ts";
+import { isLent } from "../../state/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
 const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "degraded" };

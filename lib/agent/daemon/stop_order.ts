@@ -1,6 +1,6 @@
 import { fullName, orElse } from "../../base/mod.ts";
 import { packageManifest, programSettings, roleOf } from "../../package/mod.ts";
-import type { StoredService } from "../state/mod.ts";
+import type { StoredService } from "../../state/mod.ts";
 
 /** The facts that decide when a service drains as its node stops. */
 export interface StoppingService {

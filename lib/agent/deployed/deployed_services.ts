@@ -1,6 +1,6 @@
 import type { CellError } from "../../base/mod.ts";
 import { roleOf } from "../../package/mod.ts";
-import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
+import type { StateStore, StoredRelease, StoredService } from "../../state/mod.ts";
 
 /** How many cluster release numbers are remembered per service. The instances of earlier releases have long exited. */
 const NUMBERS_KEPT = 8;

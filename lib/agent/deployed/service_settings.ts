@@ -3,7 +3,7 @@ import { CPU_TARGET_MAX, isScaling, rulesAfterDeploy } from "../../service/scali
 import { type CellError, MINUTE, notStartedError, SECOND } from "../../base/mod.ts";
 import { INSTANCES_MAX } from "../../host/home/mod.ts";
 import { checkEnvironment } from "../../package/mod.ts";
-import type { StoredSettings } from "../state/mod.ts";
+import type { StoredSettings } from "../../state/mod.ts";
 
 /** The settings of a service that apply to all its releases. */
 export type Settings = Omit<StoredSettings, "stopped">;

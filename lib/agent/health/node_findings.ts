@@ -14,7 +14,7 @@ import { deployedGateways, settingFindings } from "./setting_findings.ts";
 import { stateFindings } from "./state_findings.ts";
 import { runsBare, unsandboxedInstalls } from "./unsandboxed_installs.ts";
 import { wideSandboxes } from "./wide_sandboxes.ts";
-import { isLent } from "../state/mod.ts";
+import { isLent } from "../../state/mod.ts";
 import { hostPathFindings } from "./host_path_findings.ts";
 import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
 

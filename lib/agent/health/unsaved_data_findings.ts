@@ -5,7 +5,7 @@ import { resolveInRoot } from "../../image/store/mod.ts";
 import { imageOfPackage } from "../../package/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { unpackedImageOf } from "../process/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 import { findUnsavedData, type UnsavedData } from "./find_unsaved_data.ts";
 import { isDataFolder } from "./data_signs.ts";

@@ -1,7 +1,7 @@
 import { orElse } from "../../base/mod.ts";
 import { packageManifest, roleOf } from "../../package/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 
 /** The part of a deployed service that decides its sandbox. */
 export interface DeployedReleases {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 import { crashEntry } from "./failures.ts";
 
 test.each([

@@ -3,7 +3,7 @@ import { formatInstanceId } from "../../host/home/mod.ts";
 import type { KnownEntry } from "../../service/history/mod.ts";
 import type { Failure, InstanceId } from "../core/mod.ts";
 import { explainExit } from "../crash_log/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 import { undoneKey } from "./kept.ts";
 
 /** The entry for an instance that has just ended unasked. It quotes the error, because the log does not last 90 days. */

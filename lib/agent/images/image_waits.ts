@@ -1,6 +1,6 @@
 import { toCellError } from "../../base/mod.ts";
 import type { ServiceSpec } from "../core/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 import { type NodeImages, pullRetryMs } from "./node_images.ts";
 
 /** The number of failed pulls after which a release counts as failed. A starting agent has no network for the first. */

@@ -16,4 +16,3 @@
  */
 export { ImageWaits } from "./image_waits.ts";
 export { NodeImages, pullRetryMs } from "./node_images.ts";
-export { imagesOf, type ReleaseImage } from "./release_image.ts";

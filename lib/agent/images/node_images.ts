@@ -5,11 +5,10 @@ import { home } from "../../host/home/mod.ts";
 import { type Platform, summaryOf } from "../../image/format/mod.ts";
 import type { PullOptions } from "../../image/pull/mod.ts";
 import { type BlobSource, fetchBlob, pruneImages, unpackedImage } from "../../image/store/mod.ts";
-import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
+import { digestsOf, imagesOf, REGISTRY_LOGIN_SECRET, type ReleaseImage } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ImageBlob, ImageProgress, ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
 import { credentialsFor, registryOf } from "./registry_login.ts";
-import { digestsOf, imagesOf, type ReleaseImage } from "./release_image.ts";
 
 /** The dependencies of `NodeImages`. */
 export interface NodeImagesOptions {

@@ -5,7 +5,7 @@ import { packageManifest } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { OpenCallApi } from "../../service/agent_api/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
-import type { StoredRelease, StoredService } from "../state/mod.ts";
+import type { StoredRelease, StoredService } from "../../state/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 
 /** How often a machine with an open service looks for vouches that have begun or ended, and for a crashed port. */

@@ -3,7 +3,7 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { lendingsFile } from "../../host/home/mod.ts";
 import type { Lender } from "../../open/lend/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import { isLent } from "../state/mod.ts";
+import { isLent } from "../../state/mod.ts";
 import type { LendAdapterOptions, LentServices } from "./lent_services.ts";
 
 /** Connects `lib/open/lend` with this agent. That part is loaded only if the machine lends, or a command asks. */

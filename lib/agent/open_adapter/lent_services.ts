@@ -8,7 +8,7 @@ import type { DeployedLent, LendingNode } from "../../open/lend/mod.ts";
 import { removeView, stopOffering } from "../../package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
 import { codeOf, deploy, type LocalServices } from "../services/mod.ts";
-import { isLent, neededReleases, type StoredService } from "../state/mod.ts";
+import { isLent, neededReleases, type StoredService } from "../../state/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import { listenToLentWorkers } from "./lent_worker_socket.ts";
 

@@ -4,7 +4,7 @@ import type { Cluster } from "../../cluster/mod.ts";
 import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, SecretMerger } from "../../fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { DataLeases, type DataOptions } from "../copies/mod.ts";
-import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
+import { neededReleases, type ReleaseCode, type StoredService } from "../../state/mod.ts";
 import { FleetArtifacts } from "./orders/fleet_artifacts.ts";
 import { AppsService } from "./applications/apps_service.ts";
 import { DeployChecks } from "./orders/deploy_checks.ts";

@@ -2,7 +2,7 @@ import { orElse } from "../../base/mod.ts";
 import type { Variables } from "../../fleet/artifacts/mod.ts";
 import { openingTimeMs, packageManifest, programSettings, releaseSettings } from "../../package/mod.ts";
 import { PROVEN_VARIABLE } from "../../service/agent_api/mod.ts";
-import type { ReleaseCode, StoredRelease } from "../state/mod.ts";
+import type { ReleaseCode, StoredRelease } from "../../state/mod.ts";
 
 /** Returns `PROVEN_VARIABLE` if it applies. `isRollingOut` is undefined unless the cluster keeps the service. */
 export function provenVariables(

@@ -91,7 +91,7 @@ export class InProcessRoles {
 
   async #run(id: InstanceId, role: string, code: WorkerCode): Promise<RunningService> {
     // Import lazily, so that a machine whose roles run in separate processes never loads this code.
-    const { runRoleInProcess } = await import("../worker/mod.ts");
+    const { runRoleInProcess } = await import("../../worker/mod.ts");
     const instance = formatInstanceId(id);
     const worker = { ...id, instance, release: code.release, package: code.package };
     const env = workerEnvironment(instance, code.env);

@@ -1,4 +1,4 @@
-import type { ReleaseCode } from "../state/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
 
 /** The release that a worker runs. */
 export interface WorkerCode extends Omit<ReleaseCode, "species"> {

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { dirname } from "node:path";
 import { buildPackage } from "../../package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { RELEASE } from "../state/testing/sample_state.ts";
+import { RELEASE } from "../../state/testing/sample_state.ts";
 import { previewOf, type ServiceDescription } from "./deploy_changes.ts";
 
 test("a preview names the paths that become writable", async () => {

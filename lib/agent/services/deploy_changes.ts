@@ -12,7 +12,7 @@ import {
   type SettingValues,
 } from "../../package/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, type Settings } from "../deployed/mod.ts";
-import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
+import type { ReleaseCode, ReleaseMarks } from "../../state/mod.ts";
 
 /** The placeholder that is shown instead of a variable's value. */
 const HIDDEN = "(hidden)";

@@ -4,7 +4,7 @@ import { finishSchema, type Schema, type Type } from "../../schema/mod.ts";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
 import { type Code, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
 import { settingsAfter } from "../deployed/service_settings.ts";
-import type { StoredRelease, StoredService } from "../state/mod.ts";
+import type { StoredRelease, StoredService } from "../../state/mod.ts";
 
 const schema = (result: Type): Schema =>
   finishSchema({ name: "hello", methods: { greet: { params: [], result } }, types: {} });

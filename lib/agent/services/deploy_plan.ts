@@ -3,7 +3,7 @@ import type { Change, Schema } from "../../schema/mod.ts";
 import { compareServedSchemas, MOVED_NAMES_ADVICE } from "../../service/proxy_protocol/mod.ts";
 import type { DeployAnswer, KeepRequest, Origin, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "../deployed/mod.ts";
-import { type ReleaseMarks, settingsOf, type StoredRelease, type StoredService } from "../state/mod.ts";
+import { type ReleaseMarks, settingsOf, type StoredRelease, type StoredService } from "../../state/mod.ts";
 import { assertSingle, hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 
 /** A service's package and its properties. */

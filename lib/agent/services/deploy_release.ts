@@ -35,7 +35,7 @@ import type { LocalServices } from "./local_services.ts";
 import { type RequestVariables, variablesOfRequest } from "./request_variables.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
-import { isLent, type StateStore, type StoredRelease, type StoredService } from "../state/mod.ts";
+import { isLent, type StateStore, type StoredRelease, type StoredService } from "../../state/mod.ts";
 import { hostPathsOfPackage, pendingPathsOfPackage } from "../process/mod.ts";
 
 /**

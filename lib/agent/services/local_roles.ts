@@ -3,7 +3,7 @@ import type { DeployRequest } from "../../service/agent_api/mod.ts";
 import { CellError, holdsWithin, MIB, notStartedError, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { packageManifest, packRole, roleOf } from "../../package/mod.ts";
 import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts";
-import type { StoredService } from "../state/mod.ts";
+import type { StoredService } from "../../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
 /** The minimum memory for running each role in its own process. With less, roles run inside the agent. */

@@ -4,7 +4,7 @@ import { MINUTE } from "../../base/mod.ts";
 import { stateFile } from "../../host/home/mod.ts";
 import { packagePath } from "../../package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { StateStore } from "../state/mod.ts";
+import { StateStore } from "../../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 import type { LocalRoles } from "./local_roles.ts";
 import { LocalServices } from "./local_services.ts";

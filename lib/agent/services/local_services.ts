@@ -11,7 +11,7 @@ import { KeptAssets } from "./kept_assets.ts";
 import type { LocalRoles } from "./local_roles.ts";
 import { type ClusterSites, LocalSites } from "./local_sites.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
-import { neededReleases, type StateStore } from "../state/mod.ts";
+import { neededReleases, type StateStore } from "../../state/mod.ts";
 import { endingError, type Supervisor } from "../supervisor/mod.ts";
 import type { SealedPort } from "./sealed_port.ts";
 import { instanceStatus, serviceStatus } from "./service_status.ts";

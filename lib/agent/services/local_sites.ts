@@ -12,7 +12,7 @@ import {
   publicPortsOf,
 } from "../../package/mod.ts";
 import type { Origin } from "../../service/agent_api/mod.ts";
-import type { StateStore, StoredService } from "../state/mod.ts";
+import type { StateStore, StoredService } from "../../state/mod.ts";
 import { HTTP_KEYS, httpSettings, settingsForGateways } from "../../service/http_settings/mod.ts";
 
 /** Access to the HTTP hosts and paths that services claim across the cluster. */

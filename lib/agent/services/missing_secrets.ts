@@ -1,6 +1,6 @@
 import { orElse, plainName, setBounded } from "../../base/mod.ts";
 import { type Package, packageManifest } from "../../package/mod.ts";
-import type { ReleaseCode } from "../state/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
 import type { SealedPort } from "./sealed_port.ts";
 
 /** A secret that a release lists in `[cell] secrets`, and does not have. */

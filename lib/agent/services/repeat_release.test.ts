@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import { neededReleases, type ReleaseMarks, type StateStore } from "../state/mod.ts";
-import { SETTINGS } from "../state/testing/sample_state.ts";
-import { StateFolder } from "../state/testing/state_folder.ts";
+import { neededReleases, type ReleaseMarks, type StateStore } from "../../state/mod.ts";
+import { SETTINGS } from "../../state/testing/sample_state.ts";
+import { StateFolder } from "../../state/testing/state_folder.ts";
 import { earlierRelease, historyOf } from "./repeat_release.ts";
 
 const codeOf = (word: string, marks: ReleaseMarks = {}) => (

@@ -9,7 +9,7 @@ import { withStricterTokens } from "../../gateway/settings/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 import { OBSERVE_MS_DEFAULT, unknownServiceError } from "../deployed/mod.ts";
-import { remembered, type RememberedRelease, type StoredService } from "../state/mod.ts";
+import { remembered, type RememberedRelease, type StoredService } from "../../state/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import { codeOf, refuseTaken } from "./deploy_release.ts";
 import type { LocalServices } from "./local_services.ts";

@@ -1,4 +1,4 @@
-import type { ReleaseCode } from "../state/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
 
 /** Secrets by name. One without a value is removed. */
 export type SecretValues = readonly { readonly name: string; readonly value: string | undefined }[];

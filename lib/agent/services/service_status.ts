@@ -3,7 +3,7 @@ import type { InstanceLoad, InstanceStatus, ServiceStatus } from "../../service/
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView, ServiceView } from "../core/mod.ts";
 import { headlineOf, programReason } from "../crash_log/mod.ts";
-import type { StoredService } from "../state/mod.ts";
+import type { StoredService } from "../../state/mod.ts";
 
 /** The fields of an instance's status that do not come from the core. */
 export interface InstanceFacts {

@@ -6,7 +6,7 @@ import { type CellError, notStartedError, ONE_PER_NODE_TEXT, orElse } from "../.
 import { packageManifest } from "../../package/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";
 import type { Settings } from "../deployed/mod.ts";
-import type { ReleaseCode } from "../state/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
 
 /** Whether one of these releases allows only one instance. */
 export function hasSingleRelease(releases: readonly Pick<ReleaseCode, "package">[]): boolean {

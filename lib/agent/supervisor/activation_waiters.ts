@@ -1,5 +1,5 @@
 import { CellError, notStartedError } from "../../base/mod.ts";
-import type { StoredService } from "../state/mod.ts";
+import type { StoredService } from "../../state/mod.ts";
 
 /** The maximum number of callers that wait for one service. Each holds a call open. */
 export const WAITERS_MAX = 10_000;

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { bootMs, isWorking, treeCpuMs } from "../../host/sys/mod.ts";
 import type { ServiceSpec } from "../core/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 import { BeforeReleaseRuns } from "../tasks/mod.ts";
 import { setRunTimeout } from "./run_timeout.ts";
 import type { Supervision } from "./supervision.ts";

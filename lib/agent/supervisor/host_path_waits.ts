@@ -1,6 +1,6 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import { hostPathsOfPackage, pendingPathsOfPackage } from "../process/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 
 const CHECK_MS = 2 * SECOND;
 

@@ -11,10 +11,9 @@ import {
   placeOf,
   renewPlace,
 } from "../../image/container/mod.ts";
-import { imageOfPackage, packagePath } from "../../package/mod.ts";
+import { imageOfPackage, imagesOf, packagePath } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
-import { imagesOf } from "../images/mod.ts";
-import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
+import { neededReleases, type ReleaseCode, type StoredService } from "../../state/mod.ts";
 import type { Supervision } from "./supervision.ts";
 
 /**

@@ -1,9 +1,10 @@
 import { orElse } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
-import type { InstanceView, ResourceConflict, SwapMode } from "../core/mod.ts";
+import type { SwapMode } from "../../service/scaling_rules/mod.ts";
+import type { InstanceView, ResourceConflict } from "../core/mod.ts";
 import { LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { listedDifference, missedListedFile } from "../process/mod.ts";
-import { type StoredRelease, type StoredService, survivingReleases } from "../state/mod.ts";
+import { type StoredRelease, type StoredService, survivingReleases } from "../../state/mod.ts";
 
 /**
  * Makes a single swap stop the old instances first, if the service lists a folder in which its releases have different

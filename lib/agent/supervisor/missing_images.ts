@@ -1,5 +1,5 @@
 import { ImageWaits } from "../images/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 import type { Supervision } from "./supervision.ts";
 import { abortCandidate } from "./abort_candidate.ts";
 

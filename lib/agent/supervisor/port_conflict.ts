@@ -1,9 +1,10 @@
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { OPENING_MS } from "../../service/mod.ts";
-import type { StoredService } from "../state/mod.ts";
+import type { StoredService } from "../../state/mod.ts";
 import { mentionsPort } from "../../host/sys/mod.ts";
-import type { ExitStatus, InstanceId, InstanceView, ResourceConflict, SwapMode } from "../core/mod.ts";
+import type { SwapMode } from "../../service/scaling_rules/mod.ts";
+import type { ExitStatus, InstanceId, InstanceView, ResourceConflict } from "../core/mod.ts";
 import { ADDRESS_IN_USE, NAMES_PORT } from "./instance_failure_error.ts";
 import { causesIn, LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { type HeldPort, heldPorts } from "../process/mod.ts";

@@ -1,7 +1,7 @@
 import { toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView } from "../core/mod.ts";
-import type { StateStore } from "../state/mod.ts";
+import type { StateStore } from "../../state/mod.ts";
 
 /** Persists the restart counts of instances across restarts of the agent. */
 export class RestartCounts {

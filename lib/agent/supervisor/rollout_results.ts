@@ -1,7 +1,7 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import type { Failure } from "../core/mod.ts";
 import { ALWAYS_ALL, type DeployedServices } from "../deployed/mod.ts";
-import type { StateStore } from "../state/mod.ts";
+import type { StateStore } from "../../state/mod.ts";
 import type { EffectOf, Supervision } from "./supervision.ts";
 
 /** The retry delay after a rollout result could not be stored, as on a full disk. */

@@ -1,7 +1,7 @@
 /** Decides which release's files a data folder shows to processes without a view of their own, and to the operator. */
 import { orElse } from "../../base/mod.ts";
 import { packageManifest, shareView, showsFiles, viewedPackage } from "../../package/mod.ts";
-import type { StoredRelease, StoredService } from "../state/mod.ts";
+import type { StoredRelease, StoredService } from "../../state/mod.ts";
 
 /** Updates a service's shared view after its releases have changed, or before the release `starting` runs its code. */
 export function updateSharedView(service: StoredService | undefined, starting?: number): void {

@@ -2,8 +2,8 @@ import { expect, mock, test } from "bun:test";
 import { mkdirSync } from "node:fs";
 import { SECOND } from "../../base/mod.ts";
 import { eachInHome } from "../../base/testing/mod.ts";
-import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
-import { StateFolder } from "../state/testing/state_folder.ts";
+import { RELEASE, SETTINGS } from "../../state/testing/sample_state.ts";
+import { StateFolder } from "../../state/testing/state_folder.ts";
 import type { SupervisorOptions } from "./supervision.ts";
 import { Supervisor } from "./supervisor.ts";
 

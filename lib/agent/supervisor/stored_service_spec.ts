@@ -1,7 +1,7 @@
 import type { ServiceSpec } from "../core/mod.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
 import { timeoutsOf } from "../process/mod.ts";
-import { type StoredRelease, type StoredService, survivingReleases } from "../state/mod.ts";
+import { type StoredRelease, type StoredService, survivingReleases } from "../../state/mod.ts";
 
 /** The parts of a spec that the store does not have. */
 export interface UnstoredFacts extends Pick<ServiceSpec, "swap" | "isRole"> {

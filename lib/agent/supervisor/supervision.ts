@@ -5,7 +5,7 @@ import type { Effect, Failure, InstanceId, SupervisorCore } from "../core/mod.ts
 import type { DeployedServices } from "../deployed/mod.ts";
 import type { ImageWaits, NodeImages } from "../images/mod.ts";
 import type { ProcessManager, ReleaseSandboxes } from "../process/mod.ts";
-import type { ReleaseCode, StateStore, StoredRelease, StoredService } from "../state/mod.ts";
+import type { ReleaseCode, StateStore, StoredRelease, StoredService } from "../../state/mod.ts";
 import type { BeforeReleaseRuns, TaskLeases, Tasks } from "../tasks/mod.ts";
 import type { ListingConflicts } from "./listing_conflicts.ts";
 import type { MachineStalls } from "./machine_stalls.ts";

@@ -27,7 +27,7 @@ import { logFailure, ProcessManager, type ReleaseSandboxes, timeoutsOf } from ".
 import { RecentCrashes } from "./recent_crashes.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { ScaledServices } from "../autoscaler/mod.ts";
-import type { ReleaseCode, StoredService } from "../state/mod.ts";
+import type { ReleaseCode, StoredService } from "../../state/mod.ts";
 import { StartMonitor } from "./start_monitor.ts";
 import { TickTimer } from "./tick_timer.ts";
 import { StartPermissionWaiters } from "./start_permission_waiters.ts";

@@ -6,7 +6,8 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
 import { needsOwnFolder } from "../process/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
+import { loadFileAdvice } from "../../worker/mod.ts";
 import type { Task } from "./task.ts";
 import type { StartedTask, Tasks } from "./task_table.ts";
 
@@ -102,7 +103,7 @@ export class BeforeReleaseRuns {
       using _timeout = host.setRunTimeout(task.pid, timeoutMs + openingTimeMs(manifest), () => task.stop(overdue));
       const exitCode = await follow(task, output);
       if (exitCode === 0) return void await started.copied();
-      const { serviceFolders, writeAdvice } = await import("../worker/file_advice.ts");
+      const { serviceFolders, writeAdvice } = await loadFileAdvice();
       const folders = serviceFolders(service, { path: packagePath(release.package), manifest });
       output.tail += `\n${writeAdvice(output.tail, folders) ?? ""}`;
       return `the command exited with code ${exitCode}`;

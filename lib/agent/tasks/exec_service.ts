@@ -3,7 +3,7 @@ import { roleOf } from "../../package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { ExecApi, ExecControl, ExecEvent, ExecRequest } from "../../service/agent_api/mod.ts";
 import { type DeployedServices, unknownServiceError } from "../deployed/mod.ts";
-import type { StoredRelease } from "../state/mod.ts";
+import type { StoredRelease } from "../../state/mod.ts";
 import { KILLED, type Task } from "./task.ts";
 import type { StartedTask, Tasks } from "./task_table.ts";
 

@@ -32,7 +32,7 @@ import {
   protectOtherReleases,
   serveSite,
   type WorkerOptions,
-} from "../worker/mod.ts";
+} from "../../worker/mod.ts";
 import { followControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 import { TemporaryWorkingFolder } from "./temporary_working_folder.ts";
 

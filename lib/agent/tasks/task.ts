@@ -27,8 +27,8 @@ import {
   workerEnvironment,
   workerVariables,
 } from "../process/mod.ts";
-import type { ReleaseCode } from "../state/mod.ts";
-import { type CallFilters, ioUringAdvice } from "../worker/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
+import { type CallFilters, ioUringAdvice } from "../../worker/mod.ts";
 import { createControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 
 /**

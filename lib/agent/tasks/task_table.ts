@@ -3,7 +3,7 @@ import { CellError, isDiskFull, MINUTE, MS, retryWithin, SECOND, succeeds, toCel
 import { checkDataDisk, formatInstanceId, home, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
-import type { ReleaseCode } from "../state/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
 import { Task, type TaskCommand, type TaskLauncher } from "./task.ts";
 import { pendingPathsOfPackage } from "../process/mod.ts";
 

@@ -10,7 +10,7 @@ import { home, stateFile } from "../../host/home/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
-import { formatOf, SIDE_FILES, StateStore, type StoredService } from "../state/mod.ts";
+import { formatOf, SIDE_FILES, StateStore, type StoredService } from "../../state/mod.ts";
 import { upgradeFile } from "./upgrade_files.ts";
 
 /** Backs up the agent's state before an upgrade, replacing the previous upgrade's backup. */

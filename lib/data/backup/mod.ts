@@ -57,3 +57,4 @@ export { BEHIND_MS_MAX } from "./segment_writer.ts";
 export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";
 export { MissingBucket, type Storage, type StoredObject } from "./storage.ts";
 export type { Variables } from "./variables.ts";
+export type { BackupPlace } from "./backup_place.ts";

@@ -9,7 +9,7 @@
  *
  * **The permit.** After each renewal, the agent puts the worker's deadline in a `PermitFile`: 12 s after the renewal was
  * requested. The other 3 s allow for clock drift. The worker sets a kernel timer that kills it at the deadline
- * (`lib/agent/worker/enforce_lease.ts`), which works even with a dead agent, a blocked event loop or after SIGSTOP. A
+ * (`lib/worker/enforce_lease.ts`), which works even with a dead agent, a blocked event loop or after SIGSTOP. A
  * new agent finds the file and continues renewing, so an upgrade interrupts nothing.
  *
  * **A shorter lease.** `failover_after` shortens the lease, and all other times with it (`lib/base/lease_timing.ts`). The

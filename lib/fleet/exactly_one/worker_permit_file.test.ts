@@ -37,7 +37,7 @@ const permit = (fence: number, leftMs = 10 * MINUTE) => ({ lease: 3, fence, unti
 function startWorker(fence: number, code = ""): { process: Bun.Subprocess; output(): string } {
   const log = join(home, `${workers.length}.log`);
   const source = `import { enforceLease } from ${
-    JSON.stringify(join(import.meta.dir, "../../agent/worker/enforce_lease.ts"))
+    JSON.stringify(join(import.meta.dir, "../../worker/enforce_lease.ts"))
   };
     const allowed = enforceLease({ service: "billing", fence: ${fence}, isEnding: () => false, note: console.log });
     console.log("waits");

@@ -1,7 +1,7 @@
 import { expect, jest, test } from "bun:test";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { restoreBackup, writeBackup } from "../../agent/backup/mod.ts";
+import { restoreBackup, writeBackup } from "../../backup/home/mod.ts";
 import { AmbiguousName } from "../../base/mod.ts";
 import { eachInHome, settled } from "../../base/testing/mod.ts";
 import { home, initHome } from "../../host/home/mod.ts";

@@ -14,3 +14,4 @@ export {
 } from "./scaling_rules.ts";
 export { decodeRules, encodeRules } from "./rule_encoding.ts";
 export { minimumAt } from "./scheduled_minimum.ts";
+export type { SwapMode } from "./swap_mode.ts";

@@ -1,8 +1,9 @@
 import { CellError, IMAGES_CONDITION, SECOND, toCellError } from "../../../base/mod.ts";
 import { type Fleet, type ReleaseArtifacts, unfitness } from "../../../fleet/mod.ts";
+import { imagesOf } from "../../../package/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
-import { imagesOf, type NodeImages, pullRetryMs } from "../../images/mod.ts";
+import { type NodeImages, pullRetryMs } from "../../images/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { type FittingNode, imageNodesOf } from "./image_nodes.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SAMPLE_CODE } from "../../../fleet/core/testing/sample_records.ts";
-import type { StoredRelease } from "../../state/mod.ts";
+import type { StoredRelease } from "../../../state/mod.ts";
 import { obtainOldSpecies } from "./old_species_installer.ts";
 
 const release = SAMPLE_CODE.releases[0]!;

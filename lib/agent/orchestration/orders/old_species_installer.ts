@@ -7,7 +7,7 @@ import { CellError, toCellError } from "../../../base/mod.ts";
 import type { Order } from "../../../fleet/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
-import type { ReleaseCode, StoredRelease } from "../../state/mod.ts";
+import type { ReleaseCode, StoredRelease } from "../../../state/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 
 /** The result of fetching the releases of a service's old species (earlier API versions). */

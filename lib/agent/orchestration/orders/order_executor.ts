@@ -23,7 +23,7 @@ import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpecies } from "./old_species_installer.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";
 import { hasData } from "./service_files.ts";
-import type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "../../state/mod.ts";
+import type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "../../../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../../services/mod.ts";
 import { RecentFailures } from "./recent_failures.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../../deployed/mod.ts";

@@ -8,7 +8,7 @@ import { CAPSID_DEFAULTS } from "../../../host/sandbox/mod.ts";
 import { packagePath } from "../../../package/mod.ts";
 import type { DeployChange } from "../../../service/agent_api/mod.ts";
 import { samplePackage } from "../../services/testing/sample_package.ts";
-import { RELEASE } from "../../state/testing/sample_state.ts";
+import { RELEASE } from "../../../state/testing/sample_state.ts";
 import { PreviewService } from "./preview_service.ts";
 import { TakeoverSettings } from "../secrets/takeover_settings.ts";
 

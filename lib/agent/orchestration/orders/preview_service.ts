@@ -22,7 +22,7 @@ import {
   protectedRelease,
   type ServiceDescription,
 } from "../../services/mod.ts";
-import type { ReleaseCode } from "../../state/mod.ts";
+import type { ReleaseCode } from "../../../state/mod.ts";
 import type { SecretsParts } from "../secrets/secrets_service.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
 import { deployedByHand } from "./takeover.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { RELEASE, SETTINGS } from "../../state/testing/sample_state.ts";
-import { StateFolder } from "../../state/testing/state_folder.ts";
+import { RELEASE, SETTINGS } from "../../../state/testing/sample_state.ts";
+import { StateFolder } from "../../../state/testing/state_folder.ts";
 import { beginTakeover, undoTakeover } from "./takeover.ts";
 
 test("an undone take-over brings back the settings of the active release, not those of a candidate that it dropped", () => {

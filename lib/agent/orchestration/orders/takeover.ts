@@ -5,7 +5,7 @@
  */
 import type { Fleet } from "../../../fleet/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
-import { settingsOf, type StateStore, type StoredService } from "../../state/mod.ts";
+import { settingsOf, type StateStore, type StoredService } from "../../../state/mod.ts";
 
 /**
  * Remembers a single-node deployment before a kept release replaces it. Does nothing if the takeover has already begun.

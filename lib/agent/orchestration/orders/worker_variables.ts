@@ -8,7 +8,7 @@ import {
 import { CellError, orElse } from "../../../base/mod.ts";
 import { type Variables, WITHHELD_KEY_MARK } from "../../../fleet/artifacts/mod.ts";
 import { BACKUP_KEY_SECRET, packageManifest, REGISTRY_LOGIN_SECRET } from "../../../package/mod.ts";
-import type { ReleaseCode } from "../../state/mod.ts";
+import type { ReleaseCode } from "../../../state/mod.ts";
 
 /** Supplies the worker variables that are not in `state.db`: decrypted settings, and the lease's fencing token. */
 export interface KeptSources {

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { buildPackage } from "../../../package/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
-import type { ReleaseCode } from "../../state/mod.ts";
+import type { ReleaseCode } from "../../../state/mod.ts";
 import { FORMAT_8_CONDITION, machineLabels } from "../../../base/mod.ts";
 import { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { workerVariables } from "../orders/worker_variables.ts";

@@ -3,7 +3,7 @@ import type { SettingsChange, Variables } from "../../../fleet/artifacts/mod.ts"
 import type { Fleet } from "../../../fleet/mod.ts";
 import { recordsFile, sealedFolder } from "../../../host/home/mod.ts";
 import { type SealedPort, type SecretValues, UNREADABLE_NAME } from "../../services/mod.ts";
-import type { ReleaseCode } from "../../state/mod.ts";
+import type { ReleaseCode } from "../../../state/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 
 /** The placeholder for variables that this node cannot decrypt. */

@@ -5,7 +5,7 @@ import type { DesiredStateEditor, Fleet } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { packageManifest, programSettings } from "../../../package/mod.ts";
 import { changeSecrets, type LocalServices, missingSecrets, type SecretValues } from "../../services/mod.ts";
-import type { ReleaseCode } from "../../state/mod.ts";
+import type { ReleaseCode } from "../../../state/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { deployedByHand } from "../orders/takeover.ts";
 

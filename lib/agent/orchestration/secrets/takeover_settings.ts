@@ -7,7 +7,7 @@ import { type ArtifactManager, Envelope, type SealKey, type Variables } from "..
 import { type Fleet, obeys } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { type ComparedManifest, comparedManifest, type LocalServices } from "../../services/mod.ts";
-import type { ReleaseMarks } from "../../state/mod.ts";
+import type { ReleaseMarks } from "../../../state/mod.ts";
 import { hasKeptActive } from "../orders/takeover.ts";
 
 /**

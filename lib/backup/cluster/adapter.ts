@@ -1,0 +1,129 @@
+import { existsSync } from "node:fs";
+import { CellError } from "../../base/mod.ts";
+import type { PeerCaller } from "../../cluster/peer_api/mod.ts";
+import type { BackupPlace, Storage } from "../../data/backup/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import { type Announcement, announcementOf } from "./announcement.ts";
+import type { BackupNode, BackupNodeOptions } from "./backup_node.ts";
+import { LOST_WRITER_PROBLEM, lostWriterOf, noteRemovals } from "./lost_writer.ts";
+import { settingsFile } from "./settings_file.ts";
+
+/** The dependencies of a `ClusterBackupAdapter`. */
+export interface ClusterBackupOptions extends BackupNodeOptions {
+  /** The agent's part of a restore: whether it is a rehearsal, and the takeover of the restored data. */
+  readonly restored: { readonly isDrill: boolean; finish(): Promise<void> };
+  /** The nodes that may read a service's secrets. */
+  readersOf(service: string): readonly { readonly id: string }[];
+}
+
+/** Connects the cluster's backup with this agent. Its code is loaded only on a node that takes part. */
+export class ClusterBackupAdapter implements ClusterBackupApi {
+  #loading: Promise<BackupNode> | undefined;
+  #announced: Announcement | undefined;
+  #node: BackupNode | undefined;
+
+  constructor(private readonly options: ClusterBackupOptions) {
+    options.fleet.subscribe({ onRemovals: (nodes) => noteRemovals(options.fleet, nodes) });
+    const storage = async (caller: PeerCaller, service: string, generation: string): Promise<Storage> =>
+      (await this.#loadFor(caller, service)).dataStorage(service, generation);
+    options.cluster.answer({
+      sealedForBackup({ node }, id, publicKey) {
+        const { fleet, artifacts } = options;
+        if (announcementOf(fleet)?.node === node) return artifacts.backupGrants.serve(id, node, publicKey);
+        throw new CellError("PERMISSION_DENIED", "the node is not known to write the cluster's backup");
+      },
+      backupSecret: async (caller, service, generation) =>
+        (await this.#loadFor(caller, service)).dataSecret(service, generation),
+      putBackupObject: async (caller, service, generation, name, bytes) =>
+        await (await storage(caller, service, generation)).put(name, bytes),
+      hasBackupObject: async (caller, service, generation, name) =>
+        await (await storage(caller, service, generation)).has(name),
+      removeBackupObject: async (caller, service, generation, name) =>
+        await (await storage(caller, service, generation)).remove(name),
+      async getBackupObject(caller, service, generation, name) {
+        const bytes = await (await storage(caller, service, generation)).get(name);
+        return bytes === undefined ? [] : [bytes];
+      },
+      async *listBackupObjects(caller, service, generation, folder) {
+        for await (const { name, storedAtMs } of (await storage(caller, service, generation)).list(folder)) {
+          yield { name, storedAtMs: Math.floor(storedAtMs) };
+        }
+      },
+    });
+  }
+
+  /** Finishes a restore, and resumes the backup if this node writes it. */
+  settle(): void {
+    // A restored writer announces its new generation before any data has an owner.
+    void Promise.resolve(existsSync(settingsFile()) && this.#load()).then(() => this.options.restored.finish());
+  }
+
+  /** Uploads the last changes of the home, if that is quick, and ends the uploads. */
+  async stop(): Promise<void> {
+    await this.#node?.flush();
+    this.#node?.stopUploads();
+  }
+
+  /** Ends the uploads of the home. The owners of data can still store their last writes. */
+  giveWay(): void {
+    this.#node?.stopUploads();
+  }
+
+  findings(): KnownFinding[] {
+    const { fleet } = this.options;
+    const lost = lostWriterOf(fleet);
+    if (lost === undefined || lost.witness !== fleet.view?.self.id) return this.#node?.findings() ?? [];
+    return [{ code: "backup-down", text: `the cluster's backup ${LOST_WRITER_PROBLEM}` }];
+  }
+
+  /** See `DataOptions.clusterPlaceOf`. */
+  placeOf(service: string): BackupPlace | undefined {
+    const { fleet } = this.options;
+    // The fleet ends before the owners of data have stored their last writes.
+    const announced = this.#announced = fleet.view === undefined ? this.#announced : announcementOf(fleet);
+    if (announced === undefined || this.options.restored.isDrill) return undefined;
+    const { place, generation } = announced;
+    return { place, id: generation, open: async () => await (await this.#load()).openData(service, announced) };
+  }
+
+  async clusterBackup(): Promise<ClusterBackupStatus | null> {
+    const { fleet } = this.options;
+    await fleet.loaded();
+    if (existsSync(settingsFile()) || announcementOf(fleet) !== undefined) {
+      return await (await this.#load()).clusterBackup();
+    }
+    const place = lostWriterOf(fleet)?.place;
+    if (place === undefined) return null;
+    const written = { completeAt: null, problem: LOST_WRITER_PROBLEM, services: [], uncovered: [] };
+    return { place, node: this.options.cluster.name, written };
+  }
+
+  async startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void> {
+    await (await this.#load()).startClusterBackup(request, isTrial);
+  }
+
+  async stopClusterBackup(): Promise<void> {
+    await (await this.#load()).stopClusterBackup();
+  }
+
+  /** Only a node that has a service, and may read its secrets, gets at its backup. */
+  #loadFor({ node }: PeerCaller, service: string): Promise<BackupNode> {
+    const { fleet, readersOf } = this.options;
+    const hasService = fleet.plan(service)?.reports.has(node) === true;
+    if (hasService && readersOf(service).some(({ id }) => id === node)) return this.#load();
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `the node is not known to have ${service}, and gets no access to its backup`,
+    );
+  }
+
+  #load(): Promise<BackupNode> {
+    return this.#loading ??= outsideCalls(async () => {
+      const node = new (await import("./backup_node.ts")).BackupNode(this.options);
+      await node.resume();
+      return this.#node = node;
+    });
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * The cluster's continuous backup: `cell backup --to`. `docs/operating/backups.md` is the manual.
+ *
+ * **One authority writes it** (`writer/`). It alone has the place's credentials. It uploads its home as archives in the
+ * format of `lib/backup/home`, and the owners of data run `lib/data/backup` through it. So a folder on that node works
+ * like a bucket, and a board reaches only the folders of the services that it has.
+ * The writer first copies the other nodes' packages, images, secrets and store keys into its home (`writer/collector.ts`).
+ *
+ * | object in the place (`place/`)              | content                                                        |
+ * | ------------------------------------------- | -------------------------------------------------------------- |
+ * | `cluster/generations/NUMBER-KEY-RANDOM`     | empty; the machine that wrote the last one may write and prune |
+ * | `cluster/states/NUMBER-SEQUENCE-TIME-HASH`  | the services and members at one time, and the names of pieces  |
+ * | `cluster/pieces/RANDOM`                     | up to 4 MiB of an archive, sealed for the user's key           |
+ * | `cluster/probe`                             | random; the command has tried the storage                      |
+ * | `data/SERVICE/…`                            | the backup of a service's data, under a key of its own         |
+ *
+ * **The user's key is on no node** (`place/keys.ts`). The writer has its public half, and a secret from which the keys of
+ * the services follow. It authenticates each object with that secret, because anybody with the public half can seal.
+ *
+ * **A restore changes nothing until it has everything** (`restore/`). It then begins a generation, and replaces the home
+ * as `cell restore FILE` does. The agent that starts next takes the data over, unless the backup lists other members.
+ *
+ * **Turned down.**
+ * - Credentials on each owner of data: the backup would outlast the writer's outage, but each board could delete it.
+ * - A prefix for each generation: a restore would have to upload all data again.
+ * - A snapshot of the store also where the writer has a member: a restored member already knows when to catch up or to wait.
+ */
+export { ClusterBackupAdapter } from "./adapter.ts";
+export { restoredDataAt } from "./restored_data.ts";
+export { readRestoreRecord, writeRestoreRecord } from "./restore_record.ts";

@@ -1,0 +1,174 @@
+/** Collects the facts of a state from the agent, and names what the backup lacks. */
+import { join } from "node:path";
+import { nameList, orElse, setBounded, tooOldFor } from "../../../base/mod.ts";
+import type { Cluster } from "../../../cluster/mod.ts";
+import { home, isServiceName } from "../../../host/home/mod.ts";
+import {
+  BACKUP_KEY_SECRET,
+  claimedHosts,
+  dataSettings,
+  packageManifest,
+  programSettings,
+} from "../../../package/mod.ts";
+import type { Member } from "../../../service/agent_api/mod.ts";
+import { STORE } from "../../../store/client/mod.ts";
+import { blobsOf } from "../../home/mod.ts";
+import { neededReleases } from "../../../state/mod.ts";
+import { hostFoldersOf } from "../host_folders.ts";
+import type { ClusterFacts, SavedService } from "../place/mod.ts";
+import { type Collector, hasPackage } from "./collector.ts";
+import type { SurveyedNode } from "./surveyed_node.ts";
+import type { HomeFacts } from "./home_parts.ts";
+import { namesIfReadable } from "../../../host/sys/mod.ts";
+
+/** The built-in roles keep no files of the user's. The store has a part of its own. */
+const ROLES: readonly string[] = [STORE, "gateway", "dht"];
+const FIRST_VERSION = ">=0.4.0-0";
+const REMEMBERED_PACKAGES_MAX = 2000;
+
+/** The cluster as the writer sees it. */
+export interface Survey {
+  readonly facts: ClusterFacts;
+  readonly home: HomeFacts;
+  /** The digests of the blobs that this node has of the current images. */
+  readonly blobs: readonly string[];
+  /** The home has all that the other nodes had before this time; undefined while something is still to arrive. */
+  readonly collectedAtMs: number | undefined;
+}
+
+interface Release {
+  readonly service: string;
+  readonly package: string;
+  readonly settings?: string | undefined;
+}
+
+interface PackageFacts {
+  readonly backup: SavedService["backup"];
+  readonly hosts: readonly string[];
+  readonly hostFolders: readonly string[];
+}
+
+/** A survey runs every few seconds, and a manifest may list thousands of files. */
+const factsByPackage = new Map<string, PackageFacts>();
+
+/** Reads only this node's memory and small files. Without a `collector`, nothing counts as missing from this node. */
+export async function surveyCluster(node: SurveyedNode, collector: Collector | undefined): Promise<Survey> {
+  const { store, cluster, fleet } = node;
+  const members = await cluster.overview.members();
+  const records = fleet.view?.recordsDigest() ?? "";
+  await fleet.flushed();
+  const deployed = store.services();
+  const keptReleases: readonly Release[] = fleet.releaseArtifacts() ?? [];
+  const own = deployed.flatMap(({ name, releases }) =>
+    releases.slice(-1).map((release) => ({ service: name, package: release.package, settings: release.marks.sealed }))
+  );
+  const names = [...new Set([...keptReleases, ...own].map(({ service }) => service))].sort();
+  const current = names.flatMap((name): Release | [] =>
+    fleet.current(name) ?? own.find(({ service }) => service === name) ?? []
+  );
+  const earlier = [...keptReleases, ...deployed.flatMap(neededReleases)];
+  const stored = (releases: readonly Pick<Release, "package">[]): string[] =>
+    [...new Set(releases.map((release) => release.package))].filter(hasPackage).sort();
+  const releases = current.map(({ service, package: sha256, settings }) => [service, sha256, settings]);
+  const ofUser = current.filter(({ service }) => !ROLES.includes(service));
+  const awaited = ofUser.flatMap((release) => collector?.omissionsOf(release) ?? []);
+  const facts = {
+    cluster: (await cluster.identity()).node.clusterId,
+    node: cluster.name,
+    members: otherMembers(cluster, members),
+    services: [
+      ...ofUser.map((release) => savedService(node, release)),
+      ...removedServices(node, names),
+    ],
+    hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
+    uncovered: [
+      ...collector?.store.omissions() ?? [],
+      ...awaited,
+      ...ofUser.flatMap((release) => omissionsOf(node, members, release)),
+      ...deployedElsewhere(node),
+    ],
+    releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
+  };
+  return {
+    facts,
+    home: { records, current: stored(current), earlier: stored(earlier) },
+    blobs: current.flatMap((release) => blobsOf(release.package, "all")),
+    collectedAtMs: awaited.length > 0 ? undefined : collector?.store.completeAtMs,
+  };
+}
+
+/** The keys of the services' own backups that this node can read. */
+export function ownBackupKeys({ store, artifacts }: SurveyedNode): Map<string, string> {
+  return new Map(
+    store.services().flatMap(({ name, releases }) => {
+      const sealed = releases.at(-1)?.marks.sealed;
+      const key = sealed &&
+        orElse(() => artifacts.settings.open(name, sealed)[BACKUP_KEY_SECRET], undefined);
+      return key ? [[name, key] as const] : [];
+    }),
+  );
+}
+
+/** The members that are switched off count too. */
+function otherMembers(cluster: Cluster, members: readonly Member[]): string[] {
+  const remembered = cluster.network?.authorities.remembered() ?? [];
+  const listed = members.filter(({ isSelf, state }) => !isSelf && state !== "left");
+  return [...new Set([...remembered, ...listed].map(({ name }) => name))].sort();
+}
+
+/** `cell rm` leaves a service's files for its next deploy, so a restore does too. */
+function removedServices({ hasData }: SurveyedNode, deployed: readonly string[]): SavedService[] {
+  return namesIfReadable(join(home(), "data")).sort()
+    .filter((name) => isServiceName(name) && !deployed.includes(name) && !ROLES.includes(name) && hasData(name))
+    .map((name) => ({ name, backup: "cluster", hasCopy: true, isRemoved: true }));
+}
+
+function savedService({ hasCopy }: SurveyedNode, { service, package: sha256, settings }: Release): SavedService {
+  const release = { package: sha256, settings: settings ?? null };
+  return { name: service, backup: factsOf(sha256)?.backup ?? "none", hasCopy: hasCopy(service), release };
+}
+
+/** Names the services that only another node's own state has. A restore brings back no other node. */
+function deployedElsewhere({ fleet }: SurveyedNode): string[] {
+  return (fleet.view?.deployedElsewhere() ?? []).filter(({ service }) => !ROLES.includes(service))
+    .map(({ service, node }) => `${service}, which was deployed to ${node.name} alone`).sort();
+}
+
+/** Names the files of a service that no backup of the cluster covers. */
+function omissionsOf(
+  { fleet, hasData }: SurveyedNode,
+  members: readonly Member[],
+  { service, package: sha256 }: Release,
+): string[] {
+  const plan = fleet.plan(service);
+  const facts = factsOf(sha256);
+  if (facts === undefined) return hasPackage(sha256) ? [`the data of ${service}, whose package is unreadable`] : [];
+  const hasFiles = plan ? plan.reports.values().some(({ status }) => status.hasData) : hasData(service);
+  const older = members.filter(({ id, version }) =>
+    plan?.live.includes(id) && !Bun.semver.satisfies(version, FIRST_VERSION)
+  ).map(({ name }) => name);
+  return [
+    ...facts.backup === "none" && hasFiles ? [`the files of ${service}, which has no [cell.data]`] : [],
+    ...facts.backup === "cluster" && older.length > 0
+      ? [`the data of ${service}, because ${nameList(older)} ${tooOldFor("the cluster's backup")}`]
+      : [],
+    ...facts.hostFolders.map((path) => `the host folder ${path} of ${service}`),
+  ];
+}
+
+/** Undefined if this node cannot read the package. */
+function factsOf(sha256: string): PackageFacts | undefined {
+  const facts = factsByPackage.get(sha256) ?? orElse(() => readFacts(sha256), undefined);
+  if (facts !== undefined) setBounded(factsByPackage, sha256, facts, REMEMBERED_PACKAGES_MAX);
+  return facts;
+}
+
+function readFacts(sha256: string): PackageFacts {
+  const manifest = packageManifest(sha256);
+  const data = dataSettings(manifest);
+  return {
+    backup: data === undefined ? "none" : data.backup === undefined ? "cluster" : "own",
+    hosts: claimedHosts(programSettings(manifest).http),
+    hostFolders: hostFoldersOf(manifest),
+  };
+}

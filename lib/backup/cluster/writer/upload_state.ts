@@ -1,0 +1,104 @@
+import { rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { MIB, sum } from "../../../base/mod.ts";
+import { ignoreDamage } from "../../../data/backup/mod.ts";
+import { ArchiveWriter } from "../../home/mod.ts";
+import {
+  type ClusterFacts,
+  type Place,
+  type SavedPart,
+  sealPiece,
+  type State,
+  STATE_FORMAT,
+  stateName,
+} from "../place/mod.ts";
+import { BUSY_PARTS, type HomeFacts, homeParts, type Part } from "./home_parts.ts";
+import { lostPieces, prune } from "./upkeep.ts";
+
+const PIECE_BYTES = 4 * MIB;
+
+/** The agent's order for one upload. */
+export interface UploadOrder {
+  readonly facts: ClusterFacts;
+  readonly home: HomeFacts;
+  /** Whether to read the `BUSY_PARTS`. Otherwise the state has those of the one before. */
+  readonly readsBusyParts: boolean;
+  /** Whether to check the stored pieces first, and upload the parts again that have lost one. */
+  readonly verifies: boolean;
+  /** Whether to prune after a new state. */
+  readonly prunes: boolean;
+  /** Whether the last upload has failed. It may have left pieces behind, or found the place full. */
+  readonly isRetry: boolean;
+}
+
+/** The result of an upload. */
+export interface Uploaded {
+  /** The name of the newest state. */
+  readonly state: string;
+  /** The size of the archives of `BUSY_PARTS` that it has read. */
+  readonly busyBytes: number;
+  /** Whether stored pieces were missing or damaged. */
+  readonly wasDamaged: boolean;
+}
+
+/** Stores a state of the home, unless it equals the newest. It blocks for long, so the agent runs it in a child. */
+export async function uploadState(place: Place, scratch: string, order: UploadOrder): Promise<Uploaded> {
+  const { number: generation } = await place.assertOwn();
+  if (order.isRetry) await prune(place);
+  const timeMs = Date.now();
+  const newest = (await place.states()).at(-1);
+  const before = newest && await place.readState(newest).catch(ignoreDamage);
+  const lost = order.verifies && before ? await lostPieces(place, before) : new Set<string>();
+  const intact = before?.parts.filter(({ pieces }) => !pieces.some((piece) => lost.has(piece))) ?? [];
+  const stored = new Map(intact.map((part) => [part.name, part]));
+  const parts: SavedPart[] = [];
+  const busySizes: number[] = [];
+  const archive = join(scratch, "archive");
+  for (const part of homeParts(scratch, order.home)) {
+    const known = stored.get(part.name);
+    const isBusy = BUSY_PARTS.includes(part.name);
+    if (known !== undefined && (part.isImmutable || (isBusy && !order.readsBusyParts))) {
+      parts.push(known);
+      continue;
+    }
+    rmSync(archive, { force: true });
+    const digest = await Promise.try(() => writeArchive(archive, part, order.facts.node))
+      .catch((error: unknown) => part.isOptional ? ignoreDamage(error) : Promise.reject(error));
+    if (digest === undefined) continue;
+    if (isBusy) busySizes.push(statSync(archive).size);
+    parts.push(digest === known?.digest ? known : { name: part.name, digest, pieces: await upload(place, archive) });
+  }
+  const state: State = { format: STATE_FORMAT, ...order.facts, parts };
+  let name = newest?.name;
+  if (name === undefined || !Bun.deepEquals(state, before)) {
+    name = stateName({ generation, sequence: (newest?.sequence ?? 0) + 1, timeMs, releases: state.releases });
+    await writeVerified(place, name, Buffer.from(JSON.stringify(state)));
+    if (order.prunes) await prune(place);
+  }
+  return { state: name, busyBytes: sum(busySizes), wasDamaged: lost.size > 0 || (newest !== undefined && !before) };
+}
+
+/** Returns the hash of the archive's paths and contents. */
+function writeArchive(path: string, part: Part, node: string): string {
+  using writer = new ArchiveWriter(path, { node, createdAt: Date.now() });
+  for (const entry of part.entries()) writer.add(entry);
+  writer.end();
+  return writer.contentDigest;
+}
+
+/** Returns the names of the pieces. */
+async function upload(place: Place, path: string): Promise<string[]> {
+  const file = Bun.file(path);
+  const names: string[] = [];
+  for (let at = 0; at < file.size; at += PIECE_BYTES) {
+    const name = `pieces/${crypto.randomUUID()}`;
+    await writeVerified(place, name, sealPiece(place.access.keys, await file.slice(at, at + PIECE_BYTES).bytes()));
+    names.push(name);
+  }
+  return names;
+}
+
+async function writeVerified({ cluster }: Place, name: string, content: Uint8Array): Promise<void> {
+  await cluster.write(name, content);
+  await cluster.read(name);
+}

@@ -1,0 +1,122 @@
+import { lstatSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, nameList, orElse, sum, toCellError } from "../../../base/mod.ts";
+import { copiesFolder, home, isServiceName, readJson } from "../../../host/home/mod.ts";
+import { namesIfReadable } from "../../../host/sys/mod.ts";
+import { dataSettings, packageManifest, roleOf } from "../../../package/mod.ts";
+import type { NodeDataStatus } from "../../../service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent, isAbsent, surveyData } from "../../../service/agent_client/mod.ts";
+import type { StoredService } from "../../../state/mod.ts";
+import { type Cut, type CutRequest, takeCut } from "./cut.ts";
+import { listFolder } from "./folder_listing.ts";
+
+/** A folder in `data/` that is read while it may change. */
+export interface LiveFolder {
+  /**
+   * - "service": each state of the folder is one that the service has left.
+   * - "follower": it is such a state only between two batches of changes.
+   * - "partial": it may be no such state even if nothing changes.
+   * - "role": it belongs to a built-in role, which judges its files itself after a restore.
+   */
+  readonly kind: "service" | "follower" | "partial" | "role";
+  readonly exclude: readonly string[];
+  /** Why a service with `[cell.data]` has no cut. */
+  readonly obstacle?: string | undefined;
+}
+
+/** Where a backup reads a service's files. */
+export type DataSource = LiveFolder | ({ readonly kind: "cut" } & Cut);
+
+/** Finds a source for each folder in `data/`, and takes the cuts that can be had. They last until it is disposed of. */
+export class DataSources implements AsyncDisposable {
+  readonly #cleanup = new AsyncDisposableStack();
+  readonly #sources = new Map<string, DataSource>();
+  #agent: Promise<AgentClient> | undefined;
+
+  /** `file` is the backup that is being written. */
+  constructor(private readonly file: string) {}
+
+  /** Returns the sources by service. It does not throw if an agent fails, because a backup has to work on a bad day. */
+  async find(deployed: readonly StoredService[]): Promise<Map<string, DataSource>> {
+    const sources = this.#sources;
+    for (const service of namesIfReadable(join(home(), "data")).filter(isServiceName)) {
+      if (!lstatSync(join(home(), "data", service), { throwIfNoEntry: false })?.isDirectory()) continue;
+      const sha256 = deployed.find(({ name }) => name === service)?.releases.at(-1)?.package;
+      const isRole = sha256 !== undefined && roleOf(sha256) !== undefined;
+      const exclude = sha256 && orElse(() => dataSettings(packageManifest(sha256))?.exclude, undefined) || [];
+      sources.set(service, isRole ? { kind: "role", exclude } : await this.#sourceOf(service, exclude));
+    }
+    return sources;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#cleanup.disposeAsync();
+  }
+
+  async #sourceOf(service: string, exclude: readonly string[]): Promise<DataSource> {
+    const storedRole = readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role);
+    if (storedRole === undefined || storedRole === "detached") return { kind: "service", exclude };
+    const isFollower = storedRole === "follower";
+    let agent: AgentClient, status: NodeDataStatus;
+    try {
+      agent = await (this.#agent ??= connectToAgent().then((one) => this.#cleanup.use(one)));
+      status = await agent.dataStatus(service);
+    } catch (error) {
+      // Only its agent knows whether a follower has applied its last batch in full.
+      const obstacle = isAbsent(error) ? "the agent is down" : toCellError(error).message;
+      return { kind: isFollower ? "partial" : "service", exclude, obstacle };
+    }
+    try {
+      // A node that has owned the data may have writes that no other node has, so it never saves another node's files.
+      await using other = isFollower ? await connectToOtherOwner(service) : undefined;
+      const place = { file: this.file, reservedBytes: this.#bytesBeside(service) };
+      return await this.#pulled({ service, owner: other ?? agent, isOwn: !isFollower, exclude, ...place });
+    } catch (error) {
+      const kind = !isFollower ? "service" : status.role === "follower" ? "follower" : "partial";
+      return { kind, exclude, obstacle: toCellError(error).message };
+    }
+  }
+
+  /** The size of the other services' files, apart from those whose cuts have taken their room already. */
+  #bytesBeside(service: string): number {
+    const data = join(home(), "data");
+    const others = namesIfReadable(data).filter((name) => name !== service && this.#sources.get(name)?.kind !== "cut");
+    return sum(
+      others.map((name) => sum([...listFolder(join(data, name), []).files.values()].map(({ bytes }) => bytes))),
+    );
+  }
+
+  /** Returns a cut, unless the owner cannot copy all files. Throws like `takeCut`. */
+  async #pulled(request: CutRequest & { readonly owner: AgentClient }): Promise<DataSource> {
+    const { service, owner, isOwn, exclude } = request;
+    const without = (obstacle: string): LiveFolder => ({ kind: isOwn ? "service" : "partial", exclude, obstacle });
+    const known = await unprotectedText(owner, service);
+    if (known !== undefined) return without(known);
+    await using parts = new AsyncDisposableStack();
+    const cut = await takeCut(request, parts).catch(toCellError);
+    // An owner without followers may notice only during the pull that an open file changes in place. The cut may
+    // then lack that file, and this is the better reason.
+    const noticed = await unprotectedText(owner, service);
+    if (noticed !== undefined) return without(noticed);
+    if (cut instanceof CellError) throw cut;
+    this.#cleanup.use(parts.move());
+    return { kind: "cut", ...cut };
+  }
+}
+
+/** Names the files that no cut has in their present state, if any. Throws UNAVAILABLE if the agent is not the owner. */
+async function unprotectedText(agent: AgentClient, service: string): Promise<string | undefined> {
+  const { node, owned } = await agent.dataStatus(service);
+  if (owned === null) throw new CellError("UNAVAILABLE", `${node} does not own the data`);
+  const paths = owned.unprotected.map(({ path }) => path);
+  return paths.length === 0
+    ? undefined
+    : `Cell cannot follow the writes to ${nameList(paths)} (see cell data ${service})`;
+}
+
+/** Unlike `connectToOwner`, it makes no node the owner of a stopped service's data. */
+async function connectToOtherOwner(service: string): Promise<AgentClient> {
+  const owner = (await surveyData(service)).nodes.find(({ role }) => role === "owner");
+  if (owner === undefined) throw new CellError("UNAVAILABLE", "no owner of the data answers");
+  return await connectToAgent({ node: owner.nodeId });
+}

@@ -1,0 +1,77 @@
+import { afterEach, beforeEach, expect, test } from "bun:test";
+import { chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { examineMachine } from "./mod.ts";
+import { takeSnapshot } from "../service/inspect/mod.ts";
+import { usageOf } from "../service/inspect/service_processes.ts";
+
+let folder: string;
+let home: string | undefined;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "cell-"));
+  home = process.env["CELL_HOME"];
+  process.env["CELL_HOME"] = folder;
+});
+afterEach(() => {
+  if (home === undefined) delete process.env["CELL_HOME"];
+  else process.env["CELL_HOME"] = home;
+  rmSync(folder, { recursive: true });
+});
+
+test("every check ends with a finding, and one that is not ok says what to do", async () => {
+  const findings = await Array.fromAsync(examineMachine());
+  expect(findings.length).toBeGreaterThan(10);
+  for (const { name, status, advice } of findings) expect(status === "ok" || advice !== undefined, name).toBe(true);
+  expect(findings.find(({ name }) => name === "unix sockets")).toMatchObject({ status: "ok" });
+  // Nothing that a check made is left.
+  expect(readdirSync(join(folder, "run"))).toEqual([]);
+});
+
+test("a check that cannot be made is a failure with its reason, and the others are made", async () => {
+  writeFileSync(join(folder, "run"), "");
+  const findings = await Array.fromAsync(examineMachine());
+  const sockets = findings.find(({ name }) => name === "unix sockets");
+  expect(sockets).toMatchObject({ status: "fail" });
+  expect(sockets!.found).toContain(join(folder, "run"));
+  expect(findings.at(-1)!.name).toBe("cluster");
+});
+
+test.skipIf(process.getuid?.() !== 0)(
+  "a home that is another user's is one failure, not one of each check",
+  async () => {
+    chownSync(folder, 65534, 65534);
+    const findings = await Array.fromAsync(examineMachine());
+    expect(findings.filter(({ status }) => status === "fail").map(({ name }) => name)).toEqual(["home"]);
+    expect(findings.find(({ name }) => name === "nucleus")).toMatchObject({ status: "warn" });
+  },
+);
+
+test("sockets that crashed processes left behind are removed and reported", async () => {
+  const run = join(folder, "run");
+  mkdirSync(run, { mode: 0o700 });
+  const listener = Bun.listen({ unix: join(run, "gone.sock"), socket: { data() {} } });
+  writeFileSync(join(run, "gone.lock"), "1\n");
+  try {
+    const findings = await Array.fromAsync(examineMachine());
+    expect(findings.find(({ name }) => name === "stale sockets")!.found).toContain("gone.sock");
+    expect((await takeSnapshot()).processes).toEqual([]);
+  } finally {
+    listener.stop(true);
+  }
+});
+
+test.skipIf(process.platform !== "linux")("private memory is known of a process that lives", () => {
+  expect(usageOf(process.pid).memoryBytes).toBeGreaterThan(1024 * 1024);
+  expect(usageOf(2 ** 30).memoryBytes).toBeUndefined();
+});
+
+test.skipIf(process.platform !== "linux")("CPU time is known of a process that lives", () => {
+  const before = usageOf(process.pid).cpuMs!;
+  // By the time that this process had a core, not by a clock that goes on without it.
+  const started = process.cpuUsage();
+  const isOver = ({ user, system }: NodeJS.CpuUsage) => user + system >= 50_000;
+  while (!isOver(process.cpuUsage(started)));
+  expect(usageOf(process.pid).cpuMs! - before).toBeGreaterThan(0);
+  expect(usageOf(2 ** 30).cpuMs).toBeUndefined();
+});

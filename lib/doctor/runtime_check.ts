@@ -1,0 +1,53 @@
+import { closeSync, openSync } from "node:fs";
+import { arch, release, type } from "node:os";
+import { effectiveUserId, tryLockExclusive } from "../host/sys/mod.ts";
+import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
+import { type Check, fail, ok, warn } from "./finding.ts";
+
+/** The first kernel with everything that the runtime uses. */
+const LINUX_MIN = [5, 6] as const;
+
+/** Checks this machine's kernel. */
+export const KERNEL: Check = { name: "kernel", run: () => examineKernel(type(), release()) };
+
+/** The finding for a kernel of this name and release. */
+export function examineKernel(name: string, release: string) {
+  const found = `${name} ${release} ${arch()}, user ${effectiveUserId()}`;
+  const [major = 0, minor = 0] = release.split(".").map(Number);
+  const isOld = name === "Linux" && (major < LINUX_MIN[0] || (major === LINUX_MIN[0] && minor < LINUX_MIN[1]));
+  return isOld
+    ? warn(found, `expected Linux ${LINUX_MIN.join(".")} or later; a newer kernel may be needed`)
+    : ok(found);
+}
+
+/** Checks that the C library can be called. Cell needs its file locks to claim service names. */
+export const LIBC: Check = {
+  name: "libc",
+  run: () => {
+    // Test locking on /dev/null. Any file that no other process locks would do.
+    const file = openSync("/dev/null", "r");
+    try {
+      tryLockExclusive(file);
+      return ok("found, locks work");
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error);
+      return fail(why, "install the C library that the binary was built for: glibc or, for the musl builds, musl");
+    } finally {
+      closeSync(file);
+    }
+  },
+};
+
+/** Whether the embedded type checker starts. */
+export const TYPE_CHECKER: Check = {
+  name: "type checker",
+  run: () => {
+    const checker = Bun.spawnSync([process.execPath, "--version"], plainBunSpawnOptions());
+    const version = checker.stdout.toString().trim();
+    if (checker.success && version === Bun.version) return ok(`embedded, bun ${version}`);
+    return fail(
+      `${process.execPath} does not start itself: ${checker.stderr.toString().trim() || `exit ${checker.exitCode}`}`,
+      "put the binary on a disk that is not mounted noexec",
+    );
+  },
+};
