@@ -1,10 +1,9 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../service/agent_api/mod.ts";
-import { CellError, decodeConditions, isMachineTerm, KeyedMutex, nameList, notStartedError } from "../base/mod.ts";
+import { CellError, decodeConditions, isMachineTerm, KeyedMutex, notStartedError } from "../base/mod.ts";
 import {
   canaryOf,
   type Change,
   isDeployedByHand,
-  nodesRepeatingHook,
   nodesWithWantedData,
   OBSERVE_MS_DEFAULT,
   type Release,
@@ -237,13 +236,8 @@ export class DesiredStateEditor {
       await session.commit(service, resized);
       return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
     }
-    const older = proved?.id === earlier.id ? [] : nodesRepeatingHook(conditions, session.core.membership.values());
-    const ofOlder = older.length === 0 ? [] : [
-      `${service}: this rollback is not undone if it fails, because cell on ${nameList(older)} is too old for that. ` +
-      "If it fails, roll back once more",
-    ];
     await session.commit(service, changes.publish(service, sizing, code));
-    return answerOf(service, code.releases[0]!, "swapping", [...warnings, ...ofOlder]);
+    return answerOf(service, code.releases[0]!, "swapping", warnings);
   }
 
   /**

@@ -24,16 +24,7 @@ export function localNodeSpec(
   log: (line: string) => void,
 ): FleetCoreOptions["spec"] {
   const { region, zone, labels, capacity, network: { preset, managers } } = settings;
-  return {
-    region,
-    zone,
-    labels,
-    capacity,
-    preset,
-    managers: fittingManagers(managers, log),
-    sealKey,
-    guardsData: true,
-  };
+  return { region, zone, labels, capacity, preset, managers: fittingManagers(managers, log), sealKey };
 }
 
 /** The labels for this machine's processor and battery, and for those of `programs` that it lacks. */

@@ -15,11 +15,11 @@ const MARGIN_MS = 30 * SECOND;
 function homeStage(
   copies = 3,
   seed = 1,
-): { world: World; board: SimulatedNode; older: SimulatedNode; vps: SimulatedNode } {
-  const nodes = [CURRENT, { ...CURRENT, ignoresExtensions: true }, { ...CURRENT, isPublic: true }, {}];
+): { world: World; board: SimulatedNode; other: SimulatedNode; vps: SimulatedNode } {
+  const nodes = [CURRENT, CURRENT, { ...CURRENT, isPublic: true }, {}];
   const world = new World({ seed, nodes, settings: { copies } });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
-  return { world, board: world.nodes[0]!, older: world.nodes[1]!, vps: world.nodes[2]! };
+  return { world, board: world.nodes[0]!, other: world.nodes[1]!, vps: world.nodes[2]! };
 }
 
 /** Turns the owner off for a minute, and waits until another node answers. */
@@ -66,9 +66,9 @@ test("a further failover keeps the preferred owner, whose reboot begins the wait
   expectNoMove(world, RETURN_AFTER_MS + MARGIN_MS);
 }, LIMIT_MS);
 
-test("an operator's move stands, also to an older node, and its target is preferred from then on", () => {
-  const { world, board, older } = homeStage();
-  for (const target of [older, board]) {
+test("an operator's move stands, and its target is preferred from then on", () => {
+  const { world, board, other } = homeStage();
+  for (const target of [other, board]) {
     board.member.move(SERVICE, world.serving!.member, target.member);
     untilOn(world, target);
     expectNoMove(world, RETURN_AFTER_MS + MARGIN_MS);
@@ -78,10 +78,10 @@ test("an operator's move stands, also to an older node, and its target is prefer
 }, LIMIT_MS);
 
 test.each(["a move", "manual failover", "a drain"])("after a failover, %s ends the return", (command) => {
-  const { world, board, older, vps } = homeStage();
+  const { world, board, other, vps } = homeStage();
   failOver(world);
   const { member } = world.serving!;
-  if (command === "a move") member.move(SERVICE, member, member === board.member ? older.member : board.member);
+  if (command === "a move") member.move(SERVICE, member, member === board.member ? other.member : board.member);
   if (command === "manual failover") member.resize(SERVICE, { where: [COPIES_CONDITION, MANUAL_FAILOVER_CONDITION] });
   world.run(MARGIN_MS);
   if (command === "a drain") vps.member.drain();

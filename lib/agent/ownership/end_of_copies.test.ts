@@ -57,26 +57,9 @@ test("a service stays with data that has failed over, when the release that adde
   expectRunsOn(world, follower);
 });
 
-test("a release that adds [cell.data] names no node to which Cell 0.2.0 would return after a failover", () => {
+test("a release that adds [cell.data] names no node to which it would return after a failover", () => {
   const { size } = onBrokenTrial().home.member.core.plan(SERVICE)!;
   expect(size.trial!.home).toBeUndefined();
-});
-
-test("an upgraded node removes that name from a deploy through Cell 0.2.0", () => {
-  const world = newWorld({ nodes: [CURRENT, CURRENT, { ...CURRENT, ignoresExtensions: true }] });
-  const { home } = onBrokenTrial(world);
-  const { member } = world.nodes[2]!;
-  const { size } = member.core.plan(SERVICE)!;
-  member.commit(SERVICE, [{ ...size, trial: { ...size.trial!, home: home.member.id } }]);
-  world.run(2 * SECOND);
-  expect(member.core.plan(SERVICE)!.size).toEqual(size);
-});
-
-test("no drain begins while a release adds [cell.data] and a node with Cell 0.2.0 may run the service", () => {
-  const { world, home } = onBrokenTrial(
-    newWorld({ nodes: [CURRENT, CURRENT, { ...CURRENT, ignoresExtensions: true }] }),
-  );
-  expect(() => home.member.drain()).toThrow(`upgrade ${world.nodes[2]!.name}`);
 });
 
 test("a move that has not arrived gives no files up, when the release that added [cell.data] is undone", () => {

@@ -1,5 +1,5 @@
 /** An owner loses power while a rollback, which has no trial to undo, takes `[cell.data]` from its service. */
-import { expect, spyOn, test } from "bun:test";
+import { expect, test } from "bun:test";
 import { COPIES_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
 import { changedSizing } from "../../fleet/core/service_record_edits.ts";
 import { derivedLineage } from "../../fleet/core/size_trial.ts";
@@ -84,18 +84,7 @@ test("no recovery begins while a later owner is away, which may have run the rel
   expectReturn(scene.world);
 });
 
-test("no recovery begins while only nodes with Cell 0.2.0 could take over", () => {
-  const scene = afterPowerCut();
-  rollBack(scene.followers[0]!);
-  for (const node of scene.followers) {
-    node.member.traits = { ...CURRENT, ignoresExtensions: true };
-    node.startAgent();
-  }
-  scene.owner.startAgent();
-  expectNoRecovery(scene);
-});
-
-test("an interrupted owner reports files even if none is left, so that Cell 0.2.0 starts no substitute", () => {
+test("an interrupted owner reports files even if none is left, so that no substitute starts", () => {
   const { world, owner, followers } = afterPowerCut();
   rollBack(followers[0]!);
   world.repair();
@@ -146,16 +135,6 @@ function loseSuccessor({ world, owner, followers }: Scene): void {
   const { moves } = owner.member.core.plan(SERVICE)!.size;
   followers.find(({ member }) => member.id === moves[0]!.node)!.cutPower();
 }
-
-test.each([0, 1, 2])("a recovery that loses its node passes over follower %d, which has Cell 0.2.0", (index) => {
-  const scene = afterPowerCut(4);
-  const old = scene.followers[index]!;
-  old.member.traits = { ...CURRENT, ignoresExtensions: true };
-  old.startAgent();
-  using _neverRecovers = spyOn(old.agent!.ownership, "recoveryCopies").mockReturnValue(undefined);
-  loseSuccessor({ ...scene, followers: scene.followers.filter((node) => node !== old) });
-  expectReturn(scene.world);
-});
 
 test("an interrupted owner that cannot recover the data gives the reason and the remedy", () => {
   const scene = afterPowerCut();

@@ -60,7 +60,7 @@ export class BackupGrants {
 
   async #askAny(nodes: readonly string[], id: string, publicKey: Uint8Array): Promise<void> {
     for (const node of nodes) {
-      // The node may be too old, or not know the release yet.
+      // The node may not know the release yet.
       const [answer] = await Promise.allSettled([this.cluster.peer(node).sealedForBackup(id, publicKey)]);
       const granted = answer.status === "fulfilled" ? asEnvelope(answer.value, id) : undefined;
       if (!granted?.isSealedFor(publicKey)) continue;

@@ -112,7 +112,7 @@ export class Fetcher {
     });
   }
 
-  /** Returns false if `node` is too old, or if either node lacks an intact copy of `base`. */
+  /** Returns false if either node lacks an intact copy of `base`. */
   async #downloadChanges(sha256: string, base: string, node: string): Promise<boolean> {
     try {
       await this.packages.store(sha256, this.cluster.peer(node).keptChanges(sha256, base), base);

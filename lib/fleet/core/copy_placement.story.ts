@@ -242,19 +242,6 @@ test.each([0, 1])("a failover passes over follower %d if it comes and goes", (in
   runsOn(others[1 - index]!);
 });
 
-test.each([0, 1])("follower %d, which comes and goes, agrees with an older one on the next owner", (index) => {
-  const { world, owner, others } = copied();
-  const older = others[1 - index]!;
-  older.crash();
-  Object.assign(older.traits, { ignoresExtensions: true });
-  older.start();
-  sleepTwice(world, others[index]!);
-  for (const node of others) hint(node, "ready");
-  world.run(5 * SECOND);
-  owner.crash();
-  world.until(() => world.replicaNodes("hello").length === 1, "a follower takes over");
-});
-
 test.each([[3, 20], [5, 45], [12, 90]])("of %d nodes, only the one with gaps of %d s comes and goes", (nodes, gap) => {
   const world = new SimulatedFleet({ nodes });
   const [laptop, ...others] = world.nodes;

@@ -5,7 +5,6 @@
  */
 import { type Conditions, isFar, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
-import { readsIntermittentCopies } from "./intermittent_copies.ts";
 import { LAPTOP_LABEL } from "./node_absences.ts";
 import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
@@ -68,7 +67,7 @@ export function copyPlanOf(
     report.node.isLive && hasUsableCopy(report) && (report.status.hasLease || obeysAll(report.node, authors))
   );
   const owner = reports.values().find(({ status: { copy } }) => copy?.state === "owner" && copy.epoch === ownersEpoch);
-  const avoided = owner && usable.every(readsIntermittentCopies) ? intermittent?.get(owner.node.id) : undefined;
+  const avoided = owner && intermittent?.get(owner.node.id);
   const candidates = bestFirst(usable, ({ node, status: { copy, hasLease }, isFresh }) => {
     const isOwner = copy!.state === "owner";
     const isCurrent = copy!.epoch >= ownersEpoch;

@@ -235,19 +235,6 @@ test("a replica that a smaller number leaves behind ends also while the node wit
   expect(world.replicaNodes("hello")).toEqual([home!]);
 });
 
-test("beside an earlier release the size record says never, in the same version and in each later one", () => {
-  const { world, holders: [home] } = withHello({ nodes: [{}, {}, { guardsData: false, capacity: 0 }] }, { keep: 1 });
-  const size = () => world.nodes[2]!.core.records.table.get("size", "hello")!.body;
-  const before = size();
-  expect(before.isNeverOnWire).toBe(false);
-  home!.host.write("hello");
-  world.run(2 * SECOND);
-  expect(size()).toEqual({ ...before, isNeverOnWire: true });
-  const { restarts } = before;
-  expect(home!.changes.resize("hello", { ...size(), restarts: restarts + 1 })).toMatchObject([{ isNeverOnWire: true }]);
-  expect(home!.changes.resize("hello", { ...size(), keep: 2 })).toMatchObject([{ isNeverOnWire: false }]);
-});
-
 /** One fault, or one command that does not say to leave files. */
 function disturb(world: SimulatedFleet, chance: Random, sizing: Partial<Sizing>, word: string): void {
   const { network } = world.gossip;

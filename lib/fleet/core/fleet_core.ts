@@ -6,12 +6,10 @@ import { PUBLIC_LABEL } from "./first_data_node.ts";
 import { Extensions } from "./extensions.ts";
 import { INTERMITTENT_COPIES, publishIntermittentCopies, readIntermittentCopies } from "./intermittent_copies.ts";
 import { NodeAbsences } from "./node_absences.ts";
-import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
-import { isReplaceAfterChosen } from "./data_placement.ts";
 import { PlacementView } from "./placement_view.ts";
 import { PlanPauses } from "./plan_pauses.ts";
-import { hasEarlierRelease, markOutcome } from "./secret_changes.ts";
+import { markOutcome } from "./secret_changes.ts";
 import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
@@ -91,7 +89,6 @@ export class FleetCore implements FleetState {
   readonly #repair: SettingsRepair;
   readonly #silentOwners: SilentOwnerWatch;
   readonly #suspectOwners: SuspectOwnerWatch;
-  readonly #downgrades = new DowngradeDetector();
   readonly #absences = new NodeAbsences();
   readonly #pauses = new PlanPauses();
   readonly #extras = new Map<string, ReadonlyMap<string, number>>();
@@ -137,13 +134,13 @@ export class FleetCore implements FleetState {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
     const ownersAtMs = Math.min(this.#silentOwners.nextAtMs, this.#suspectOwners.nextAtMs);
-    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, ownersAtMs, this.#pauses.nextAtMs);
+    const watchesAtMs = Math.min(ownersAtMs, this.#pauses.nextAtMs);
     return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, watchesAtMs, plansAtMs);
   }
 
   /** All nodes by id, including this node. */
   get membership(): ReadonlyMap<string, MemberNode> {
-    return this.#membership ??= membershipOf(this.#members, this.records, this.#startedAtMs, this.#downgrades.nodes);
+    return this.#membership ??= membershipOf(this.#members, this.records, this.#startedAtMs);
   }
 
   get self(): MemberNode {
@@ -268,7 +265,8 @@ export class FleetCore implements FleetState {
       this.#isPublic = !this.#isPublic;
       this.#isAllDue = true;
     }
-    if (this.#isAllDue || nowMs >= Math.min(this.#downgrades.nextAtMs, this.#programsAtMs)) this.#checkSpecs(nowMs);
+    // Other nodes may have brought back an outdated spec of this node.
+    if (this.#isAllDue || nowMs >= this.#programsAtMs) this.#publishSpec();
     if (this.spreader.isListening) return;
     if (this.#isAllDue) { for (const service of this.#namesToReconcile()) this.#due.add(service); }
     this.#isAllDue = false;
@@ -299,13 +297,8 @@ export class FleetCore implements FleetState {
     this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, reconciler.nextAtMs);
     if (status !== undefined) this.#publishStatus(service, status);
     this.#endorser.endorse(plan, reconciler.tracker.rolloutResult(plan), this.context);
-    this.#endorser.restoreOldSpecies(plan, this.context);
     this.#endorser.endorseSize(plan, this.context);
-    this.#endorser.correctFallback(plan, this.context);
     markOutcome(plan, this.self, this.context);
-    if (plan.dataNode !== undefined && !isReplaceAfterChosen(plan.size) && hasEarlierRelease(this.membership)) {
-      this.#endorser.endorseWait(plan, this.context);
-    }
     if (plan.size.hasCopies && !this.#returns.has(service)) {
       this.#returns.set(service, new DataReturn(this, this.options));
     }
@@ -354,19 +347,6 @@ export class FleetCore implements FleetState {
     this.#writeOwnRecord(service, status, refreshMs);
     const isCopyChanged = status.copy?.state !== copy?.state || status.copy?.epoch !== copy?.epoch;
     if (isCopyChanged || (status.hasData && !hasData) || (status.isByHand && !isByHand)) this.spreader.push([said()!]);
-  }
-
-  /**
-   * Republishes this node's spec, in case other nodes brought back an old version, and detects nodes that no longer
-   * renew their specs.
-   */
-  #checkSpecs(nowMs: number): void {
-    this.#publishSpec();
-    const hasChanged = this.#downgrades.follow(this.#members, this.records.table, nowMs);
-    if (hasChanged) {
-      this.#membership = undefined;
-      this.#isAllDue = true;
-    }
   }
 
   /**

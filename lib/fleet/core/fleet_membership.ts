@@ -1,11 +1,4 @@
-import {
-  FORMAT_8_CONDITION,
-  type Labels,
-  SPECIES_CONDITION,
-  unmetCondition,
-  unmetText,
-  withBuiltInLabels,
-} from "../../base/mod.ts";
+import { type Labels, unmetText, withBuiltInLabels } from "../../base/mod.ts";
 import type { Author, NodeSpec } from "./record_types.ts";
 import type { Candidate } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -33,7 +26,7 @@ export interface FleetMember {
 
 /** A member together with its spec. */
 export interface MemberNode extends FleetMember, Candidate {
-  /** The node's published spec. Undefined if its binary is too old or its record has not arrived yet. */
+  /** The node's published spec. Undefined until its record has arrived. */
   readonly spec: NodeSpec | undefined;
   /** The node's labels, including the built-in labels. */
   readonly labels: Labels;
@@ -41,13 +34,12 @@ export interface MemberNode extends FleetMember, Candidate {
 
 /**
  * Returns all nodes by id. A node that has a spec but is unknown to gossip counts as gone since `startedAtMs`, this
- * node's start time. The specs of `downgraded` nodes are ignored.
+ * node's start time.
  */
 export function membershipOf(
   members: readonly FleetMember[],
   records: RecordStore,
   startedAtMs: number,
-  downgraded: ReadonlySet<string>,
 ): Map<string, MemberNode> {
   const known = new Map(members.map((member) => [member.id, member]));
   for (const { writer: id } of records.table.group("node", "")) {
@@ -55,7 +47,7 @@ export function membershipOf(
     known.set(id, { id, name: records.nameOf(id), isLive: false, goneSinceMs: startedAtMs, startedAtMs: 0 });
   }
   return new Map([...known].map(([id, member]) => {
-    const spec = downgraded.has(id) ? undefined : records.table.get("node", "", id)?.body;
+    const spec = records.table.get("node", "", id)?.body;
     const { region = "", zone = "", capacity = 0, labels = {} } = spec ?? {};
     const all = withBuiltInLabels(labels, { node: member.name, region, zone });
     return [id, { ...member, spec, region, zone, capacity, labels: all }];
@@ -78,21 +70,11 @@ export function obeysAll(node: MemberNode, authors: readonly Author[]): boolean 
   return authors.every((author) => obeys(node, author));
 }
 
-/** Reports whether the node's version of Cell supports old species and canaries of kept services. */
-export function knowsSpecies({ labels }: MemberNode): boolean {
-  return unmetCondition([SPECIES_CONDITION], labels) === undefined;
-}
-
-/** Reports whether the node's version of Cell is newer than 0.2.0. */
-export function knowsFormat8({ labels }: MemberNode): boolean {
-  return unmetCondition([FORMAT_8_CONDITION], labels) === undefined;
-}
-
 /**
  * Returns why a node cannot run a service, as a phrase to follow the node's name ("is drained"); undefined if it can.
  */
 export function unfitness(node: MemberNode, where: readonly string[], authors: readonly Author[]): string | undefined {
-  if (node.spec === undefined) return "runs a cell that is too old for kept services";
+  if (node.spec === undefined) return "has not described itself yet";
   const nonManager = authors.find((author) => !obeys(node, author));
   if (nonManager !== undefined) return `does not have ${nonManager.name} among its managers`;
   if (node.spec.isDrained) return "is drained";

@@ -2,9 +2,9 @@
  * A failover prefers a copy on a machine that stays up. Nodes count absences differently, and two that each chose the
  * other would wait for ever. So the owner publishes its view beforehand, and all nodes rank the copies by that.
  */
-import { ByteWriter, FORMAT_8_CONDITION, tolerating, unmetCondition } from "../../base/mod.ts";
+import { ByteWriter, tolerating } from "../../base/mod.ts";
 import type { Extensions, ExtensionType } from "./extensions.ts";
-import type { ChoiceContext, IntermittentCopies, Plan, Report } from "./service_plan.ts";
+import type { ChoiceContext, IntermittentCopies, Plan } from "./service_plan.ts";
 
 /** The statement of an owner: the ids of the followers that come and go. Its key is the service. */
 export const INTERMITTENT_COPIES: ExtensionType = {
@@ -36,9 +36,4 @@ export function publishIntermittentCopies(
 export function readIntermittentCopies(extensions: Extensions, service: string): IntermittentCopies {
   const statements = extensions.read(INTERMITTENT_COPIES).filter(({ body }) => body.key === service);
   return new Map(statements.map(({ writer, body }) => [writer, body.payload.toHex().match(/.{32}/g) ?? []]));
-}
-
-/** Whether a node ranks copies by these statements. Cell 0.2.0 does not, and it lacks this label too. */
-export function readsIntermittentCopies({ node }: Report): boolean {
-  return unmetCondition([FORMAT_8_CONDITION], node.labels) === undefined;
 }

@@ -118,19 +118,19 @@ test("a change from a node whose clock is behind still replaces the one that it 
   expect(world.running("hello")).toHaveLength(2);
 });
 
-test("every-node reaches a node that joins later, but no old or unfit one", () => {
-  const nodes = [{}, { isOld: true }, { capacity: 0 }, { labels: { disk: "hdd" } }, {}];
+test("every-node reaches a node that joins later, but no unfit one", () => {
+  const nodes = [{}, { managers: ["bob"] }, { capacity: 0 }, { labels: { disk: "hdd" } }, {}];
   const { world } = withHello({ nodes, later: 1 }, { keep: "every-node", where: ["disk!=hdd"] });
   world.nodes[4]!.start();
   world.settle();
   expect(world.running("hello")).toEqual(["ann v1", "eve v1"]);
   expect(world.nodes[4]!.status("hello").unfit).toEqual([
-    { node: "bob", reason: "runs a cell that is too old for kept services" },
+    { node: "bob", reason: "does not have ann among its managers" },
     { node: "cid", reason: "has capacity 0" },
     { node: "dan", reason: "does not meet disk!=hdd" },
   ]);
   expect(() => world.nodes[0]!.keep("other", "v1", { where: ["disk=ssd"] })).toThrow(
-    "keeping other: no node fits:\n  ann does not meet disk=ssd\n  bob runs a cell",
+    "keeping other: no node fits:\n  ann does not meet disk=ssd\n  bob does not have ann",
   );
 });
 
@@ -177,25 +177,6 @@ test("a drain says so when it would wait for a missing node without end", () => 
   drained!.drain();
   world.run(10 * SECOND);
   expect(() => drained!.changes.drain.assertMoving(["hello"])).toThrow(`${lost!.name} is missing, and is waited for`);
-});
-
-test("a node that was downgraded loses its replicas and is named, until it is upgraded again", () => {
-  const { world, holders: [old], others: [other] } = withHello({ nodes: 2 }, { keep: 1 });
-  const restartAs = (isOld: boolean): void => {
-    old!.crash();
-    world.run(1 * SECOND);
-    old!.traits = { isOld };
-    old!.start();
-    world.run(30 * SECOND);
-  };
-  restartAs(true);
-  expect(world.replicaNodes("hello")).toEqual([other!]);
-  expect(other!.status("hello")).toMatchObject({
-    problems: [],
-    unfit: [{ node: old!.name, reason: "runs a cell that is too old for kept services" }],
-  });
-  restartAs(false);
-  expect(world.replicaNodes("hello")).toEqual([old!]);
 });
 
 test("another node runs the replicas of a chosen node that stays silent, until it answers", () => {

@@ -43,6 +43,6 @@ export { isPublicNode } from "./first_data_node.ts";
 export type { FutileFailover, ReservationCause } from "./futile_failover.ts";
 export type { AskedLease, Exemption, LeaseState } from "./lease_terms.ts";
 export { LAPTOP_LABEL } from "./node_absences.ts";
-export { nodesRepeatingHook, ROLLBACK_LABEL } from "./rollback_trial.ts";
+export { ROLLBACK_LABEL } from "./rollback_trial.ts";
 export { MANY_NODES } from "./service_node_count.ts";
 export { BATCH_RECORDS_MAX, offerOf } from "./record_exchange.ts";

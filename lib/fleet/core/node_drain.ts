@@ -3,7 +3,7 @@ import { hasAttachedCopy } from "./data_placement.ts";
 import type { FleetState } from "./fleet_state.ts";
 import type { NodeSpec } from "./record_types.ts";
 import { unfitOf } from "./service_status_report.ts";
-import { knowsFormat8, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
+import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 import { desiredStateOf } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 import { dataStaysText, refusal, stoppedText, unfitError } from "./change_refusals.ts";
@@ -20,7 +20,6 @@ export class NodeDrain {
     const { self } = this.core;
     const held = this.held();
     this.#assertDrainable(held);
-    for (const service of held) this.#assertOlderNodesWait(service);
     const staying = held.find((service) => {
       const plan = this.core.plan(service);
       return plan?.dataNode?.id === self.id && hasAttachedCopy(plan.reports.get(self.id)!.status);
@@ -57,26 +56,6 @@ export class NodeDrain {
       const advice = "It goes on here until the others are up. cell drain --undo ends the drain";
       throw refusal(`draining ${this.core.self.name}: ${service}: ${problems.join("; ")}. ${advice}`);
     }
-  }
-
-  /**
-   * Throws FAILED_PRECONDITION if a release on trial adds or removes `[cell.data]`, and Cell 0.2.0 may run the service
-   * without that table. Such a node would take a drain for the order to give the copied files up.
-   */
-  #assertOlderNodesWait(service: string): void {
-    const { membership, self } = this.core;
-    const plan = this.core.plan(service);
-    if (plan?.before === undefined || plan.before.size.hasCopies === plan.size.hasCopies) return;
-    if (!hasAttachedCopy(plan.reports.get(self.id)!.status)) return;
-    const { where } = plan.size.hasCopies ? plan.before.size : plan.size;
-    const names = [...membership.values()].filter((node) =>
-      unfitness(node, where, plan.authors) === undefined && !knowsFormat8(node)
-    ).map(({ name }) => name);
-    if (names.length === 0) return;
-    throw refusal(
-      `draining ${self.name}: a release of ${service} adds or removes [cell.data], and an older cell could start it ` +
-        `without its files. Wait for the end of the roll-out, or upgrade ${names.sort().join(", ")}`,
-    );
   }
 
   /** Throws FAILED_PRECONDITION for the first of these services that no other node can take. */

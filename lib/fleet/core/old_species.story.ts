@@ -103,29 +103,6 @@ test("the longest code records fit with old species and a canary", () => {
   expect(fitsIntoRecord({ ...rolling, phase: "undone", releases: releases.slice(1), failure })).toBe(true);
 });
 
-test("a node that is too old loses its replica, is named, and keeps old species awake", () => {
-  const { world } = withHello({ nodes: [CURRENT, CURRENT, {}] }, { keep: "every-node" });
-  const ann = world.nodes[0]!;
-  ann.keepSpecies("hello", "a1", { parallel: true });
-  expectSpecies(world, "a1 v1");
-  expect(world.starts.filter(({ node }) => node === "cid")).toEqual([]);
-  expect(ann.status("hello").notes).toEqual([
-    "cid gets no replica: it runs a cell that is too old for --parallel and --canary",
-  ]);
-  expect(ann.core.plan("hello")!.maySpeciesSleep).toBe(false);
-});
-
-test("old species come back when an earlier release of Cell signs the outcome without them", () => {
-  const { world } = withHello({ nodes: [CURRENT, CURRENT, {}] }, { keep: 2 });
-  const [ann, , cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
-  ann.keepSpecies("hello", "a1", { parallel: true });
-  world.until(() => world.agrees(), "the records to spread");
-  const record = cid.core.records.table.get("code", "hello")!;
-  const releases = record.body.releases.map((release) => ({ ...release, beside: undefined }));
-  cid.core.records.endorse(record, { ...record.body, phase: "done", releases });
-  expectSpecies(world, "a1 v1");
-});
-
 test("--parallel ends no move", () => {
   const { world, holders: [from], others: [to] } = withHello({ nodes: [CURRENT, CURRENT] }, { keep: 1 });
   from!.move("hello", from!, to!);

@@ -7,7 +7,7 @@
  * Turned down: a service for each species, because secrets, hosts, data and access lists all go by the name.
  */
 import { RELEASES_KEPT } from "./record_body_codec.ts";
-import type { CodeRecord, Release } from "./record_types.ts";
+import type { Release } from "./record_types.ts";
 
 /**
  * The maximum number of earlier API versions (old species) that run beside the newest release. The release history also
@@ -65,20 +65,4 @@ function haveRunTogether(releases: readonly Release[], ...species: readonly (str
     const together = [release, ...oldSpeciesOf(release, releases)];
     return species.every((one) => together.some((other) => other.species === one));
   });
-}
-
-/** Whether a release of this record has old species. */
-export function hasOldSpecies({ releases }: CodeRecord): boolean {
-  return releases.some(({ beside }) => beside !== undefined);
-}
-
-/**
- * Returns the roll-out result `outcome` with each release's list of old API versions (`beside`) restored from
- * `replaced`. An earlier version of Cell drops those lists when it signs a result.
- */
-export function withOldSpeciesOf(replaced: CodeRecord, outcome: CodeRecord): CodeRecord {
-  const releases = outcome.releases.map((release) => (
-    { ...release, beside: replaced.releases.find(({ id }) => id === release.id)?.beside }
-  ));
-  return { ...outcome, releases };
 }

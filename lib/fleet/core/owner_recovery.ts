@@ -9,7 +9,7 @@
  */
 import { hasUsableCopy } from "./copy_placement.ts";
 import { hasWantedData } from "./data_placement.ts";
-import { knowsFormat8, type MemberNode, unfitness } from "./fleet_membership.ts";
+import { type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { Plan, Report } from "./service_plan.ts";
 import type { FleetLeases } from "./supervisor_interface.ts";
 
@@ -20,24 +20,9 @@ export function recoveryNodeOf(plan: Plan, self: MemberNode, leases: FleetLeases
   if (!leases.isInterrupted?.(service) || !leases.isLastOwner?.(service)) return undefined;
   const reports = [...plan.reports.values()];
   if (reports.some((report) => report.node.id !== self.id && mayHaveOwnWrites(report))) return undefined;
-  // Cell 0.2.0 does not take over under a release without `[cell.data]`.
   return reports.filter((report) => report.isFresh && hasUsableCopy(report)).map(({ node }) => node)
     .sort((one, other) => Number(other.id === self.id) - Number(one.id === self.id))
-    .find((node) => knowsFormat8(node) && unfitness(node, size.where, authors) === undefined);
-}
-
-/**
- * Returns another node for a recovery that has fallen to a follower with Cell 0.2.0; undefined unless this node is the
- * interrupted owner. Call it only while the release and the settings differ.
- */
-export function nextRecoveryNodeOf(plan: Plan, leases: FleetLeases): MemberNode | undefined {
-  const { service, size, authors, copies, reports, trial } = plan;
-  const [chosen, ...others] = copies?.candidates ?? [];
-  if (chosen === undefined || knowsFormat8(chosen) || size.isStopped || trial !== undefined) return undefined;
-  if (reports.get(chosen.id)?.status.copy?.state !== "ready") return undefined;
-  if (!leases.isInterrupted?.(service) || !leases.isLastOwner?.(service)) return undefined;
-  const next = others.find((node) => knowsFormat8(node) && unfitness(node, size.where, authors) === undefined);
-  return next === copies?.target ? undefined : next;
+    .find((node) => unfitness(node, size.where, authors) === undefined);
 }
 
 /** Whether a node may have run the service without copies. A recovery would hide what it has written. */

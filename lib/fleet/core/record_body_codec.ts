@@ -155,7 +155,8 @@ function readCode(reader: ByteReader): CodeRecord {
 function writeNodeSpec(writer: ByteWriter, spec: NodeSpec): void {
   const thousandths = Math.min(Math.max(Math.round(spec.capacity * 1000), Math.sign(spec.capacity)), NONE_32);
   writer.ascii(spec.region).ascii(spec.zone).ascii(spec.preset).uint32(thousandths);
-  writer.uint8(bitsOf([spec.isDrained, spec.guardsData]));
+  // Cell 0.4.0 takes a node without the second flag for one that loses files and secrets.
+  writer.uint8(bitsOf([spec.isDrained, true]));
   writeWords(writer, Object.entries(spec.labels).map(([key, value]) => `${key}=${value}`).sort());
   writeWords(writer, spec.managers);
   writeBytes(writer, spec.sealKey);
@@ -164,7 +165,7 @@ function writeNodeSpec(writer: ByteWriter, spec: NodeSpec): void {
 function readNodeSpec(reader: ByteReader): NodeSpec {
   const place = { region: readWord(reader), zone: readWord(reader), preset: readWord(reader) };
   const capacity = reader.uint32("the capacity") / 1000;
-  const flags = readFlags(reader, ["isDrained", "guardsData"]);
+  const flags = readFlags(reader, ["isDrained"]);
   const pairs = readList(reader, LIST_MAX, () => readWord(reader).split("="));
   const labels = Object.fromEntries(pairs.map(([key = "", value = ""]) => [key, value]));
   const managers = readList(reader, LIST_MAX, () => readWord(reader));

@@ -3,13 +3,11 @@
  * record only if it accepts both the author and the signer as managers, so re-signing grants no extra rights. Another
  * node, the deputy, signs when the author cannot, and the author signs its record again when it returns.
  */
-import { hasOldSpecies, withOldSpeciesOf } from "./old_species.ts";
 import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
-import { knowsFormat8, knowsSpecies, mayWriteFor, type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
+import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
-import { followingData } from "./release_settings.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
-import { fitsIntoRecord, hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
+import { hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
 
 const KINDS = ["size", "code"] as const;
@@ -24,11 +22,6 @@ export interface ReplicaNode {
 export class RecordEndorser {
   /** Records that this node has signed and another node has replaced, by key, until `reclaim` has looked at them. */
   readonly #displaced = new Map<string, Signed>();
-  /**
-   * By service, the code record as it was before a node with an older Cell re-signed it and dropped its list of earlier
-   * API versions (old species).
-   */
-  readonly #stripped = new Map<string, CodeRecord>();
 
   constructor(private readonly self: string) {}
 
@@ -36,11 +29,6 @@ export class RecordEndorser {
   onReplaced(replaced: Signed, { body, subject, writer }: Signed): void {
     const { kind } = body;
     if (!hasAuthor(kind)) return;
-    if (body.kind === "code" && replaced.body.kind === "code") {
-      const isStripped = body.id === replaced.body.id && hasOldSpecies(replaced.body) && !hasOldSpecies(body);
-      if (isStripped) this.#stripped.set(subject, replaced.body);
-      else this.#stripped.delete(subject);
-    }
     if (writer === this.self) this.#displaced.delete(keyOf(kind, subject, writer));
     else if (replaced.writer === this.self) this.#displaced.set(keyOf(kind, subject, writer), replaced);
   }
@@ -83,23 +71,8 @@ export class RecordEndorser {
   }
 
   /**
-   * Restores the list of earlier API versions (old species) that an older node dropped when it re-signed a service's
-   * code record.
-   */
-  restoreOldSpecies(plan: Plan, { records, membership }: PlanContext): void {
-    const replaced = this.#stripped.get(plan.service);
-    if (replaced === undefined) return;
-    const record = records.table.get("code", plan.service)!;
-    const restored = withOldSpeciesOf(replaced, record.body);
-    if (!hasOldSpecies(restored)) return void this.#stripped.delete(plan.service);
-    if (deputyOf(authorsOf(record, records), plan, membership, knowsSpecies) === this.self) {
-      records.endorse(record, restored);
-    }
-  }
-
-  /**
-   * Signs the settings that apply after a release has passed or failed, because earlier versions of Cell cannot derive
-   * them. A `SizeRecord` can arrive before its release, so only its author may conclude that a release missing from the
+   * Signs the settings that apply after a release has passed or failed, so that they outlast that release in the
+   * history. A `SizeRecord` can arrive before its release, so only its author may conclude that a release missing from the
    * code record is gone.
    */
   endorseSize(plan: Plan, { records, membership }: PlanContext): void {
@@ -108,35 +81,7 @@ export class RecordEndorser {
     const release = record.body.trial?.release;
     if (release === undefined || size.trial !== undefined || failure !== undefined) return;
     if (record.author!.id !== this.self && ![code, ...code.releases].some(({ id }) => id === release)) return;
-    if (deputyOf(authorsOf(record, records), plan, membership, isCurrent) === this.self) records.endorse(record, size);
-  }
-
-  /**
-   * Applies `followingData` to a deploy through Cell 0.2.0. An endorsement without `home` would sort before the record,
-   * so this writes the same version anew. It loses to any concurrent command.
-   */
-  correctFallback(plan: Plan, { records, membership }: PlanContext): void {
-    const { service, size, size: { trial }, authors } = plan;
-    if (trial?.home === undefined) return;
-    const next = { ...size, trial: { ...trial, ...followingData(size, trial, plan) } };
-    if (next.trial.home !== undefined || !fitsIntoRecord(next)) return;
-    const isAble = (node: MemberNode): boolean => knowsFormat8(node) && mayWriteFor(node, authors, membership);
-    if (deputyOf(authors, plan, membership, isAble) !== this.self) return;
-    // The plan hides `isStopped` while it applies only to the release's failure.
-    const { body } = records.table.get("size", service)!;
-    records.publish(records.draft(service, { ...body, trial: next.trial }, 0, true));
-  }
-
-  /**
-   * Re-signs a service's settings with the default `replaceAfterMs` encoded as "never" (`isNeverOnWire`), so that
-   * earlier versions of Cell also wait for the node with the service's files. The record's version is unchanged, so it
-   * overrides no user's change.
-   */
-  endorseWait(plan: Plan, { records, membership }: PlanContext): void {
-    const record = records.table.get("size", plan.service)!;
-    if (record.body.isNeverOnWire) return;
-    const deputy = deputyOf(authorsOf(record, records), plan, membership, isCurrent);
-    if (deputy === this.self) records.endorse(record, { ...record.body, isNeverOnWire: true });
+    if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, size);
   }
 }
 
@@ -154,32 +99,22 @@ export function replicaNodesOf(service: string, { records, membership }: PlanCon
 /**
  * Returns the node responsible for re-signing a record, or undefined if there is none. That is the record's signer
  * while it is alive. Otherwise it is a live node that accepts the record and is a manager of all other nodes that
- * accept it. Nodes that have the service are preferred, since a new node may lack the record. Only nodes that pass
- * `isAble` count.
+ * accept it. Nodes that have the service are preferred, since a new node may lack the record.
  */
 export function deputyOf(
   authors: readonly Author[],
   { reports }: Plan,
   membership: PlanContext["membership"],
-  isAble: (node: MemberNode) => boolean = () => true,
 ): string | undefined {
   const signer = authors[0]!.id;
-  if (membership.get(signer)?.isLive && isAble(membership.get(signer)!)) return signer;
+  if (membership.get(signer)?.isLive) return signer;
   const followers = [...membership.values()].filter((node) =>
     (node.id !== signer || node.isLive) && obeysAll(node, authors)
   );
   const rankOf = ({ id }: MemberNode): number => Number(reports.get(id)?.status.isHeld !== true);
-  const live = followers.filter((node) => node.isLive && isAble(node))
+  const live = followers.filter((node) => node.isLive)
     .sort((one, other) => rankOf(one) - rankOf(other) || (one.id < other.id ? -1 : 1));
   return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
-}
-
-/**
- * Whether the node's version of Cell is new enough to wait for the node with a service's files, and to merge secrets
- * (`guardsData`).
- */
-function isCurrent({ spec }: MemberNode): boolean {
-  return spec?.guardsData === true;
 }
 
 /** Reports whether `other` equals `own` except for the result of its roll-out. */

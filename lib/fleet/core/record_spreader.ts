@@ -159,8 +159,8 @@ export class RecordSpreader {
     if (nowMs < this.#exchangeAtMs) return;
     const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, this.#pauseMsMin), PAUSE_MS_MAX);
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
-    // Prefer members whose `NodeSpec` record this node has. Any other member either runs an old version of Cell, or has
-    // just joined and starts an exchange itself.
+    // Prefer members whose `NodeSpec` record this node has. Any other member has just joined, and starts an
+    // exchange itself.
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
     const [successor] = ringAfter(this.options.records.self, peers);

@@ -86,10 +86,7 @@ export interface SizeRecord extends Lineage, Conditions {
   readonly replaceAfterMs: number;
   /** Whether a user has given `replace_after`. */
   readonly isReplaceAfterSet: boolean;
-  /**
-   * Whether the default `replaceAfterMs` is encoded as "never", so that earlier versions of Cell also wait for the node
-   * with the files.
-   */
+  /** Whether a stored record encodes the default `replaceAfterMs` as "never". A node that re-signs it keeps those bytes. */
   readonly isNeverOnWire: boolean;
   readonly moves: readonly Move[];
   /**
@@ -151,11 +148,6 @@ export interface NodeSpec {
   /** The names or ids of the nodes whose records this node applies, or "*" for all. */
   readonly managers: readonly string[];
   readonly isDrained: boolean;
-  /**
-   * Whether the node's version of Cell waits for the node with a service's files, and merges secrets. Earlier versions
-   * do neither.
-   */
-  readonly guardsData: boolean;
   readonly preset: string;
   /**
    * The node's X25519 public key, with which other nodes encrypt service settings for it. Empty if the node has no key.
@@ -317,8 +309,8 @@ export interface SecretValue {
    */
   readonly settings: string | undefined;
   /**
-   * Whether the secret may be added to a release that lacks it. True if, at the time of the change, every member's
-   * version of Cell recorded secret changes, so that none can have removed the secret without a record.
+   * Whether the secret may be added to a release that lacks it. False only in a stored record from a cluster whose
+   * oldest node could remove a secret without a record.
    */
   readonly mayAdd: boolean;
 }

@@ -29,12 +29,12 @@ function discardsTrial(code: CodeRecord, trial: Release): boolean {
 }
 
 /** Adjusts the fallback of settings that add `[cell.data]`, so that it keeps the service with the data's last owner. */
-export function followingData(asked: Sizing, { before, home }: Fallback, { reports }: Plan): Fallback {
+function followingData(asked: Sizing, { before, home }: Fallback, { reports }: Plan): Fallback {
   if (!asked.hasCopies || before.hasCopies || !isSingle(before)) return { before, home };
   // Once it is copied, the data may fail over to the source of an earlier move, which must not count as left then.
   const withData = nodesWithWantedData(reports).map((node) => node.id);
   const moves = before.moves.filter(({ node, replicas }) => replicas > 0 || (node !== home && withData.includes(node)));
-  // Cell 0.2.0 gives up the files of every node but `home`, even after a failover. Without a `home` it gives none up.
+  // A failed release gives up the files of every node but `home`. Without a `home` it gives none up.
   const isLeft = home !== undefined && areFilesLeft(asked, home, reports.get(home)?.status);
   return { before: { ...before, moves }, home: isLeft ? home : undefined };
 }

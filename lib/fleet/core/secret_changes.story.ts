@@ -140,16 +140,6 @@ test("a service that is removed and made anew gets none of the old secrets", () 
   expect(runningSecrets(world)).toEqual([""]);
 });
 
-test("beside an earlier release a changed secret is merged, and an absent one is not added", () => {
-  const [world, ann, bob] = apart({ guardsData: false });
-  ann.setSecret("hello", "A", "new");
-  world.run(10 * SECOND);
-  ann.setSecret("hello", "B", "b");
-  bob.keep("hello", "v3");
-  meet(world);
-  expect([world.running("hello"), runningSecrets(world)]).toEqual([["ann v3", "bob v3"], ["A=new"]]);
-});
-
 test("the record of a node that is no manager changes no secret", () => {
   const { world } = withHello({ nodes: [{}, { managers: ["ann"] }, {}] }, { keep: "every-node" });
   const [ann, , cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];

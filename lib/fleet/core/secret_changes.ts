@@ -54,34 +54,19 @@ function isLater(value: SecretValue, other: SecretValue | undefined): boolean {
   return (value.settings ?? "") < (other.settings ?? "");
 }
 
-/**
- * Returns the `changes` that a release with the `listed` secrets lacks. Earlier versions of Cell remove a secret
- * without writing a record, so in a cluster with such a node an absent secret is not added back.
- */
-export function missedChanges(
-  changes: readonly SecretChange[],
-  listed: readonly ListedName[],
-  { membership }: PlanContext,
-): SecretChange[] {
+/** Returns the `changes` that a release with the `listed` secrets lacks. */
+export function missedChanges(changes: readonly SecretChange[], listed: readonly ListedName[]): SecretChange[] {
   return changes.filter(({ name, atMs, settings, mayAdd }) => {
     const secret = listed.find((one) => one.name === name);
     if (secret !== undefined) return secret.setAtMs < atMs || (secret.setAtMs === atMs && settings === undefined);
-    return settings !== undefined && mayAdd && !hasEarlierRelease(membership);
+    return settings !== undefined && mayAdd;
   });
-}
-
-/**
- * Whether any member runs an earlier version of Cell that has kept services, but neither waits for the node with a
- * service's files nor merges concurrent secret changes.
- */
-export function hasEarlierRelease(membership: PlanContext["membership"]): boolean {
-  return membership.values().some(({ spec }) => spec?.guardsData === false);
 }
 
 /** Returns the id of the node that must republish a release with the secret changes that it lacks. */
 export function mergerOf(plan: Plan, [change]: readonly SecretChange[], context: PlanContext): string | undefined {
   const authors = authorsOf(context.records.table.get("code", plan.service)!, context.records);
-  return deputyOf(authors, plan, context.membership, ({ spec }) => spec?.guardsData === true) ?? change?.writer;
+  return deputyOf(authors, plan, context.membership) ?? change?.writer;
 }
 
 /**

@@ -10,7 +10,6 @@ import {
   type VersionId,
 } from "./record_types.ts";
 import {
-  hasEarlierRelease,
   lifeOf,
   type ListedName,
   mergerOf,
@@ -41,7 +40,7 @@ export class SecretEdits {
 
   /** Returns the secret changes that a release lacks. `listed` are the secrets that it has. */
   missed(service: string, release: VersionId, listed: readonly ListedName[]): SecretChange[] {
-    return missedChanges(this.latest(service, release), listed, this.core.context);
+    return missedChanges(this.latest(service, release), listed);
   }
 
   /**
@@ -104,7 +103,7 @@ export class SecretEdits {
         service,
         life: lifeOf(code),
         name,
-        value: { atMs, settings: isRemoved ? undefined : settings, mayAdd: !hasEarlierRelease(context.membership) },
+        value: { atMs, settings: isRemoved ? undefined : settings, mayAdd: true },
         earlier: hasFailed ? before!.earlier : before?.value,
       };
       drafts.push(records.draft(subject, secret));

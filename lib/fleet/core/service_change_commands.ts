@@ -19,7 +19,6 @@ import {
   hasWantedData,
   isBackSinceMove,
   isMoveSource,
-  isReplaceAfterChosen,
   isTakenOff,
   isWaitingForFiles,
 } from "./data_placement.ts";
@@ -33,14 +32,13 @@ import {
   type Sizing,
   type VersionId,
 } from "./record_types.ts";
-import { hasEarlierRelease } from "./secret_changes.ts";
 import { canaryOf } from "./canary.ts";
 import { runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
 import { bundleNodesOf, unfitOf, waitText } from "./service_status_report.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { MOVES_MAX } from "./size_codec.ts";
-import { knowsSpecies, type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
+import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
   changedSizing,
   DEFAULT_SIZING,
@@ -57,7 +55,7 @@ import { askedOf } from "./size_trial.ts";
 import { dataStaysText, refusal, unfitError } from "./change_refusals.ts";
 import { NodeDrain } from "./node_drain.ts";
 import { movedSizing } from "./service_move.ts";
-import { nodesRepeatingHook, ROLLBACK_OBSERVE_MS, SECRETS_OBSERVE_MS_MIN } from "./rollback_trial.ts";
+import { ROLLBACK_OBSERVE_MS, SECRETS_OBSERVE_MS_MIN } from "./rollback_trial.ts";
 import { tiedTo } from "./release_settings.ts";
 
 /** The maximum number of kept services in a cluster. */
@@ -139,11 +137,10 @@ export class ServiceChanges {
     const after = changedSizing(before, change);
     const isKept = plan !== undefined && plan.releases.length > 0;
     const { context, records } = this.core;
-    // `--parallel` and `--canary` add the placement condition `SPECIES_CONDITION`. Ignore it if every node meets it,
-    // because a change of conditions would clear the pins of earlier `cell move` commands.
-    const areAllNew = context.membership.values().every((node) => node.spec === undefined || knowsSpecies(node));
+    // `--parallel` and `--canary` add the placement condition `SPECIES_CONDITION`. Every node meets it, so ignore it:
+    // a change of conditions would clear the pins of earlier `cell move` commands.
     const placeOf = ({ spread, where }: Sizing): string =>
-      [spread, ...where.filter((condition) => !areAllNew || condition !== SPECIES_CONDITION)].join();
+      [spread, ...where.filter((condition) => condition !== SPECIES_CONDITION)].join();
     if (isKept && placeOf(after) === placeOf(before)) return after;
     const reports = [...reportsOf(service, context).values()].filter(({ status }) => hasWantedData(status));
     const last = records.table.get("size", service)?.body;
@@ -153,13 +150,8 @@ export class ServiceChanges {
       !(last.hasCopies && hasAttachedCopy(status));
     const sources = reports.filter((report) => leaving.includes(report.node) || wasLeft(report))
       .map(({ node }): Move => ({ node: node.id, replicas: 0 }));
-    const size = nextSize(undefined, { ...after, moves: sources, movesId: this.newId() }, this.newId());
-    // Pin a new service to the nodes with its files. Earlier versions of Cell follow pins, but ignore files on a node
-    // that does not run the service yet.
-    const targets = isKept || !hasEarlierRelease(context.membership) ? [] : dataReportsOf(size, reports);
     const first = isKept ? [] : firstDataPins(service, after, this.core.self, context);
-    const moves = [...sources, ...targets.map(({ node }) => ({ node: node.id, replicas: 1 })), ...first];
-    return { ...after, moves: moves.slice(0, MOVES_MAX), movesId: size.movesId };
+    return { ...after, moves: [...sources, ...first].slice(0, MOVES_MAX), movesId: this.newId() };
   }
 
   /**
@@ -411,8 +403,7 @@ export class ServiceChanges {
     if (fallback === undefined || (fallback.id === earlier.id && fallback.package === earlier.package)) return false;
     // An owner that is not up may have been interrupted, which would fail every trial. See owner_recovery.ts.
     const endsCopies = plan.size.hasCopies && !conditions.hasCopies;
-    if (endsCopies && this.core.report(plan).service.up === 0) return false;
-    return nodesRepeatingHook(conditions, this.core.membership.values()).length === 0;
+    return !endsCopies || this.core.report(plan).service.up > 0;
   }
 
   /** Returns the nodes whose files the service would leave behind under these settings. */
@@ -435,22 +426,16 @@ export class ServiceChanges {
     ).map(({ node }) => node).toArray();
   }
 
-  /**
-   * Builds a service's next `SizeRecord`. Sets `isNeverOnWire` where earlier versions of Cell would otherwise start the
-   * service without waiting for the node with its files.
-   */
+  /** Builds a service's next `SizeRecord`. */
   #size(service: string, before: SizeRecord | undefined, sizing: Sizing, id: VersionId): SizeRecord {
-    const { context } = this.core;
-    const size = nextSize(before, sizing, id);
-    const isNeverOnWire = isSingle(size) && !isReplaceAfterChosen(size) && hasEarlierRelease(context.membership) &&
-      dataReportsOf(size, reportsOf(service, context).values()).length > 0;
+    const size = nextSize(before, { ...sizing, isNeverOnWire: false }, id);
     if (!fitsIntoRecord(size)) {
       throw refusal(
         `changing ${service}: its record has no room for both the new settings and those that a failed release brings ` +
           "back. Deploy the code and the settings one after the other",
       );
     }
-    return { ...size, isNeverOnWire };
+    return size;
   }
 
   #code(service: string, releaseSpec: ReleaseSpec, arrival: Arrival): CodeRecord {

@@ -98,11 +98,6 @@ export interface Plan extends DesiredState {
   readonly failure: Report | undefined;
   /** The releases that have not failed, newest first. The first is the release to run. */
   readonly releases: readonly Release[];
-  /**
-   * Whether the instances of earlier API versions (old species) may stop when idle. Callers on a node with an earlier
-   * version of Cell could not wake them.
-   */
-  readonly maySpeciesSleep: boolean;
   /** The next time at which the wait for a missing node ends. */
   readonly nextAtMs: number;
 }

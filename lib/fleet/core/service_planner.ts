@@ -11,8 +11,7 @@ import {
   isMoveSource,
   isTakenOff,
 } from "./data_placement.ts";
-import { knowsSpecies, type MemberNode, unfitness } from "./fleet_membership.ts";
-import { hasOldSpecies } from "./old_species.ts";
+import { type MemberNode, unfitness } from "./fleet_membership.ts";
 import { place, rankNodes, type Sha256 } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
 import type { CodeRecord, Move, Release, Signed, SizeRecord } from "./record_types.ts";
@@ -121,10 +120,8 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const nextAtMs = Math.min(...missing.map((node) => replacedAtMs({ size, dataNode }, node)));
   const live = [...shares.keys()].filter(isLive);
   const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode, copies };
-  const maySpeciesSleep = !hasOldSpecies(code) ||
-    context.membership.values().every((node) => !node.isLive || knowsSpecies(node));
   const isRollback = trial !== undefined && isRollbackOnTrial(code);
-  return { ...desired, ...placed, reports, trial, isRollback, before, failure, releases, maySpeciesSleep, nextAtMs };
+  return { ...desired, ...placed, reports, trial, isRollback, before, failure, releases, nextAtMs };
 }
 
 /** When the replicas of a missing node go to other nodes; Infinity for never. */

@@ -129,7 +129,7 @@ export class ServiceReconciler {
   #withCopy({ plan: { size }, self, before }: StepInput, status: NodeStatus): NodeStatus {
     const copy = this.options.leases.copyOf?.(this.service);
     const hasArrived = status.hasLease && status.up > 0 && moveTargetOf(size) === self.id;
-    // A power cut may have taken all files. Cell 0.2.0 would then start the service on another node, without the data.
+    // A power cut may have taken all files. The service must still wait for this node to recover them.
     const hasData = status.hasData || (status.isHeld && this.options.leases.isInterrupted?.(this.service) === true);
     return { ...status, copy, hasData, arrivedBy: hasArrived ? size.movesId : before.arrivedBy };
   }
@@ -263,7 +263,6 @@ export class ServiceReconciler {
     return {
       release,
       beside: oldSpeciesOf(release, plan.releases),
-      maySpeciesSleep: plan.maySpeciesSleep,
       canary: release === plan.trial ? canary : undefined,
       where,
       hasCopies,

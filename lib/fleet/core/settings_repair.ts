@@ -3,7 +3,7 @@
  * separately, so after a partition each may be from another side. No worker runs on such a pair.
  *
  * Only the package says what a release needs, so any node that has the package repairs the settings. It writes an
- * ordinary size record, which older nodes follow, and which loses to any concurrent command.
+ * ordinary size record, which loses to any concurrent command.
  *
  * A release on trial never ends the copies this way, and is undone instead: it may be from a Cell that ignores
  * `[cell.data]`.
@@ -21,9 +21,9 @@ import {
   tolerating,
 } from "../../base/mod.ts";
 import { reachOf, usualReachOf } from "./copy_placement.ts";
-import { knowsFormat8, mayWriteFor, type MemberNode, unfitness } from "./fleet_membership.ts";
+import { mayWriteFor, type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
-import { nextRecoveryNodeOf, recoveryNodeOf } from "./owner_recovery.ts";
+import { recoveryNodeOf } from "./owner_recovery.ts";
 import type { Sizing } from "./record_types.ts";
 import { tiedTo } from "./release_settings.ts";
 import { ServiceChanges } from "./service_change_commands.ts";
@@ -70,7 +70,7 @@ export class SettingsRepair {
     const { self, membership, spreader, context: { nowMs } } = this.core;
     const needed = mismatchOf(plan, this.options.host);
     const { leases } = this.options;
-    const successor = needed ? nextRecoveryNodeOf(plan, leases) : recoveryNodeOf(plan, self, leases);
+    const successor = needed ? undefined : recoveryNodeOf(plan, self, leases);
     const isDue = needed !== undefined || successor !== undefined;
     if (!isDue || !mayWriteFor(self, authors, membership)) return void this.pending.delete(service);
     const ids = `${code.id} ${code.phase} ${size.id}`;
@@ -147,6 +147,6 @@ function pinnedToLastOwner({ reports, authors }: Plan, sizing: Sizing): Sizing |
   if (!owner?.isFresh || unfitness(owner.node, sizing.where, authors) !== undefined) return undefined;
   // An interrupted owner is "starting" until it owns the data again. Only then can it release the data.
   const { copy, attempt } = owner.status;
-  if (knowsFormat8(owner.node) && copy!.state === "owner" && attempt?.state === "starting") return undefined;
+  if (copy!.state === "owner" && attempt?.state === "starting") return undefined;
   return { ...sizing, moves: [{ node: owner.node.id, replicas: 1 }] };
 }

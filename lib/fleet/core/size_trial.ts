@@ -1,8 +1,7 @@
 /**
  * Rolls back a service's settings together with the release that was deployed with them. The `SizeRecord` also contains
  * the previous settings, so if the release fails, every node can revert without a new record. One node still signs the
- * result as a replacement record (`RecordEndorser.endorseSize`), because earlier versions of Cell read only the new
- * settings.
+ * result as a replacement record (`RecordEndorser.endorseSize`), because the release will leave the history.
  */
 import { MOVES_MAX } from "./size_codec.ts";
 import {

@@ -41,8 +41,6 @@ export interface Order {
   readonly release: Release;
   /** The releases of earlier API versions (old species) that run beside `release`, newest first. */
   readonly beside: readonly Release[];
-  /** See `Plan.maySpeciesSleep`. */
-  readonly maySpeciesSleep: boolean;
   /** Set if the release is to begin as a canary. */
   readonly canary: Canary | undefined;
   readonly where: readonly string[];

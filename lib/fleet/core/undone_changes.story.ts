@@ -1,7 +1,7 @@
 /** Each change that can fail is undone for good: no reboot and no failover starts what has failed. */
 import { describe, expect, test } from "bun:test";
 import { BEFORE_RELEASE_CONDITION, COPIES_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
-import { ROLLBACK_LABEL, type Sizing } from "./mod.ts";
+import { type Sizing } from "./mod.ts";
 import { CURRENT } from "./testing/hello_service_fixture.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
@@ -119,13 +119,8 @@ test("a failed canary stays undone after a failover and after a reboot", () => {
   expectUndone(world);
 });
 
-test.each([
-  ["is on trial", { [ROLLBACK_LABEL]: "1" }, "rolling"],
-  ["has no trial beside a node that would run the hook", {}, "done"],
-])("a rollback of a service with before_release %s", (_, labels, phase) => {
-  const world = new SimulatedFleet({
-    nodes: [{ ...CURRENT, labels: { [ROLLBACK_LABEL]: "1" } }, { ...CURRENT, labels }],
-  });
+test("a rollback of a service with before_release is on trial", () => {
+  const world = new SimulatedFleet({ nodes: [CURRENT, CURRENT] });
   const ann = world.nodes[0]!;
   for (const word of ["v1", "v2"]) {
     ann.keep("hello", word, { keep: 2, where: [BEFORE_RELEASE_CONDITION] });
@@ -133,7 +128,7 @@ test.each([
   }
   world.onOrder = (_, order) => expect(order.beforeRelease).toBeUndefined();
   ann.rollback("hello");
-  expect<string>(ann.core.plan("hello")!.code.phase).toBe(phase);
+  expect(ann.core.plan("hello")!.code.phase).toBe("rolling");
   ann.setSecret("hello", "KEY", "good");
   world.settle();
   expect(world.running("hello")).toEqual(["ann v1", "bob v1"]);

@@ -76,7 +76,7 @@ export class FailoverWait {
       const { holders, problems, isRollingOut, copies } = fleet.view!.report(plan).service;
       const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
       if (isTakenOver || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
-      // A node that is skipped without a reason only stands by, as an owner with Cell 0.2.0 does during a restore.
+      // A node that is skipped without a reason only stands by.
       const haveAllFailed = holders.every(({ state, reason }) =>
         state === "failed" || (state === "skipped" && reason !== null)
       );

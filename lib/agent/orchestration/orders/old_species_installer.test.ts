@@ -5,7 +5,7 @@ import { obtainOldSpecies } from "./old_species_installer.ts";
 
 const release = SAMPLE_CODE.releases[0]!;
 const old = { ...release, id: "old", number: 1, species: "a" };
-const ORDER = { release, beside: [old], where: [], maySpeciesSleep: true };
+const ORDER = { release, beside: [old], where: [] };
 const UNREACHABLE = {
   withVariablesOf: () => Promise.resolve("new secrets"),
   obtain: () => Promise.reject(new Error("no node has it")),

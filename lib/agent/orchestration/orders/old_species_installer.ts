@@ -24,7 +24,7 @@ export interface ObtainedSpecies {
  */
 export async function obtainOldSpecies(
   service: string,
-  { release, beside, where, maySpeciesSleep }: Pick<Order, "release" | "beside" | "where" | "maySpeciesSleep">,
+  { release, beside, where }: Pick<Order, "release" | "beside" | "where">,
   stored: readonly StoredRelease[],
   artifacts: Pick<FleetArtifacts, "obtain" | "withVariablesOf">,
 ): Promise<ObtainedSpecies> {
@@ -37,7 +37,7 @@ export async function obtainOldSpecies(
       await artifacts.obtain({ service, package: old.package, settings: sealed, where });
       // A release with event handlers must keep running when idle, because an event would not wake it.
       const hasHandlers = Object.keys(packageManifest(old.package).events?.handles ?? {}).length > 0;
-      olds.push({ ...code, marks: { kept, sealed, maySleep: maySpeciesSleep && !hasHandlers ? true : undefined } });
+      olds.push({ ...code, marks: { kept, sealed, maySleep: hasHandlers ? undefined : true } });
     } catch (error) {
       problems.push(`the old species ${old.species} cannot be fetched: ${toCellError(error).message}`);
       const here = stored.find(({ role, marks }) => role === "active" && marks.kept?.id === old.id)?.marks;

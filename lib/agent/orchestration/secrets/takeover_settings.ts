@@ -87,8 +87,8 @@ export class TakeoverSettings {
   }
 
   /**
-   * Returns the other nodes with a single-node deployment of the service. Older nodes do not publish that, so they are
-   * asked.
+   * Returns the other nodes with a single-node deployment of the service. A node whose records have not arrived
+   * yet is asked.
    */
   async #nodesWith(service: string): Promise<Member[]> {
     const { view } = this.parts.fleet;
@@ -96,7 +96,7 @@ export class TakeoverSettings {
     const answers = await Promise.all(others.map(async ({ id, isLive, spec }) => {
       const status = view?.statusOf(service, id);
       if (status?.isByHand || (isLive && status?.isTakenOver)) return true;
-      if (!isLive || status?.isHeld || spec?.guardsData) return false;
+      if (!isLive || status?.isHeld || spec !== undefined) return false;
       const isStopped = (error: unknown) => toCellError(error).code === "FAILED_PRECONDITION";
       return await this.#agentOf(id).has(service).catch(isStopped);
     }));

@@ -59,7 +59,6 @@ export const SAMPLE_NODE_SPEC: NodeSpec = {
   preset: "lan",
   capacity: 0.9,
   isDrained: false,
-  guardsData: true,
   labels: { disk: "ssd" },
   managers: ["*"],
   sealKey: new Uint8Array(32).fill(0xee),

@@ -31,13 +31,9 @@ const OBSERVE_MS = 2 * SECOND;
 
 /** How a simulated node differs from the usual one. */
 export type NodeTraits =
-  & Partial<Pick<NodeSpec, "region" | "zone" | "labels" | "capacity" | "managers" | "guardsData">>
+  & Partial<Pick<NodeSpec, "region" | "zone" | "labels" | "capacity" | "managers">>
   & {
-    /** It gossips and knows no kept services. */
-    readonly isOld?: boolean;
     readonly isPublic?: boolean;
-    /** It stores extension records, but neither reads nor writes any, like cfcee229. */
-    readonly ignoresExtensions?: boolean;
     /** Its platform and its programs. Without them it runs a Cell that knows no programs. */
     readonly machine?: { readonly platform: string; readonly programs: string[] };
   };
@@ -124,7 +120,6 @@ export class SimulatedAgent {
   board(incarnation: number): void {
     const { world, gossip, traits } = this;
     this.#runs.push({ incarnation, startedAtMs: Math.floor(this.#nowMs) });
-    if (traits.isOld) return;
     this.#unflushed = [];
     this.#timerAtMs = Infinity;
     this.#areMembersNew = false;
@@ -137,7 +132,6 @@ export class SimulatedAgent {
       capacity: 1,
       managers: ["*"],
       preset: "lan",
-      guardsData: true,
       ...traits,
     };
     this.core = new FleetCore({
@@ -163,9 +157,7 @@ export class SimulatedAgent {
       machineLabels: (needed) => {
         const { machine } = traits;
         if (machine === undefined) return {};
-        const labels = machineLabels(machine.platform, needed.filter((one) => !machine.programs.includes(one)));
-        const { _format8, ...olderLabels } = labels;
-        return traits.ignoresExtensions ? olderLabels : labels;
+        return machineLabels(machine.platform, needed.filter((one) => !machine.programs.includes(one)));
       },
       members: this.#members(),
       hasJoined: true,
@@ -183,7 +175,6 @@ export class SimulatedAgent {
       random: world.gossip.random,
       ...this.parts,
     });
-    if (traits.ignoresExtensions) Object.assign(this.core.extensions, { read: () => [], write: () => {} });
     this.changes = new ServiceChanges(this.core, () => world.newId(), () => this.#nowMs);
     this.secrets = new SecretEdits(this.core, this.changes);
     for (const service of this.core.names()) this.#reviewSecrets(service);
@@ -313,7 +304,7 @@ export class SimulatedAgent {
 
   /** As `SecretMerger`: the node that merges compares records with the writer of the change first. */
   #reviewSecrets(service: string): void {
-    if (this.#reviewed.has(service) || this.traits.guardsData === false) return;
+    if (this.#reviewed.has(service)) return;
     this.#reviewed.add(service);
     this.#after(MERGE_AFTER_MS, () => {
       this.#reviewed.delete(service);

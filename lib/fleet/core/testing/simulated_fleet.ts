@@ -76,7 +76,7 @@ export class SimulatedFleet {
 
   /** The nodes that are up and know kept services. */
   get fleetAgents(): SimulatedAgent[] {
-    return this.up.filter(({ traits, isMute }) => !traits.isOld && !isMute);
+    return this.up.filter(({ isMute }) => !isMute);
   }
 
   byId(id: string): SimulatedAgent {
