@@ -1,6 +1,7 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { type DeployEvent, type DeployFinding, FINDING_LEVELS } from "../../lib/deploy/model/mod.ts";
+import type { DeployEvent } from "../../lib/deploy/model/mod.ts";
 import { upText } from "../../lib/deploy/rollout/mod.ts";
+import { type KnownFinding, ruleOf } from "../../lib/service/findings/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { problemLines } from "../terminal/problem_lines.ts";
 import { schemaChangeLine } from "../terminal/schema_change_line.ts";
@@ -66,10 +67,10 @@ export function eventLines(event: DeployEvent, style: Style): string[] {
   }
 }
 
-function findingLine({ code, text }: DeployFinding, style: Style): string {
-  const level = FINDING_LEVELS[code];
-  if (level === "question" || level === "warning") return `${style.yellow("warning:")} ${text}`;
-  return level === "detail" ? style.dim(text) : text;
+function findingLine(finding: KnownFinding, style: Style): string {
+  const { severity, isQuiet } = ruleOf(finding);
+  if (severity !== "note") return `${style.yellow("warning:")} ${finding.text}`;
+  return isQuiet ? style.dim(finding.text) : finding.text;
 }
 
 function keyLines({ service, secret, value }: DeployEvent<"backup-key">): string[] {

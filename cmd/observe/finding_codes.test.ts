@@ -7,20 +7,26 @@ import { ProblemFinder } from "../../lib/gateway/notify/problems.ts";
 import { NodeReportTracker } from "../../lib/gateway/poller/mod.ts";
 import { fakeKept, fakeMember, fakeReport } from "../../lib/gateway/poller/testing/fake_node.ts";
 import type { Finding, FleetStatus, KeptService, NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { FINDING_RULES, type FindingRule } from "../../lib/service/findings/mod.ts";
+import {
+  DEPLOY_RULES,
+  FINDING_RULES,
+  type FindingRule,
+  PLACEMENT_RULES,
+  STATE_RULES,
+} from "../../lib/service/findings/mod.ts";
 import { fakeReading } from "../../lib/service/inspect/testing/fake_reading.ts";
 import { findingsPage } from "../../scripts/reference/findings_page.ts";
 import { clusterReport } from "./cluster_health.ts";
 import { nodeReport } from "./health_report.ts";
 
-const RULES = Object.entries<FindingRule>(FINDING_RULES);
+const RULES = Object.entries<FindingRule>(FINDING_RULES).filter(([code]) => !(code in DEPLOY_RULES));
 const PAGE = findingsPage();
 /** No consumer can learn anything from this sentence. */
 const ABOUT = { service: "hello", text: "lorem ipsum" };
 const PI = fakeMember("pi");
 
 /** Each consumer's response to a finding that reaches it as those of `group` do. */
-function consequencesOf(finding: Finding, group: FindingRule["group"]): object {
+function consequencesOf(finding: Finding, group: "state" | "kept" | "node"): object {
   const findings = group === "kept" ? [] : [finding];
   const kept: KeptService[] = group === "kept"
     ? [{ ...fakeKept({ pi: "up", vps: "up" }, [finding.text]), findings: [finding] }]
@@ -67,7 +73,8 @@ function expected(code: string, rule: Partial<FindingRule>): object {
 }
 
 test.each(RULES)("every consumer treats %s as its row says", (code, rule) => {
-  expect(consequencesOf({ code, ...ABOUT }, rule.group)).toEqual(expected(code, rule));
+  const group = code in STATE_RULES ? "state" : code in PLACEMENT_RULES ? "kept" : "node";
+  expect(consequencesOf({ code, ...ABOUT }, group)).toEqual(expected(code, rule));
   expect(PAGE).toContain(`### \`${code}\``);
 });
 

@@ -1,7 +1,8 @@
-import type { Context, DeployFinding, ReleaseOptions } from "../../lib/deploy/model/mod.ts";
+import type { Context, ReleaseOptions } from "../../lib/deploy/model/mod.ts";
 import { installReleases } from "../../lib/deploy/targets/mod.ts";
 import type { DeployReleases } from "../../lib/registry/mod.ts";
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
+import type { KnownFinding } from "../../lib/service/findings/mod.ts";
 import { confirmPlan } from "../deploy_output/confirm_plan.ts";
 import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
 
@@ -17,7 +18,7 @@ type InstallerOptions = ReleaseOptions & PrintOptions & {
 export function installer(options: InstallerOptions, previews: DeployPreview[] = []): DeployReleases {
   return async (agent, requests) => {
     const printing = printingContext(agent, options);
-    const findings: DeployFinding[] = [];
+    const findings: KnownFinding[] = [];
     const emit: Context["emit"] = (event) => {
       if (event.kind === "finding") findings.push(event);
       return printing.emit(event);

@@ -14,7 +14,7 @@
  *
  * | to add                               | edit                                              |
  * | ------------------------------------ | ------------------------------------------------- |
- * | a question, a warning or a note      | its source, and a row in `model/findings.ts`      |
+ * | a question, a warning or a note      | its source, and a row in `lib/service/findings`   |
  * | a refusal                            | a row in `planner/checks.ts`                      |
  * | a step                               | `planner/steps.ts`, and a case in `execute.ts`    |
  * | a setting of a request               | a row in `packages/carry_over.ts`                 |
@@ -25,7 +25,7 @@
  *
  * **Parts**, each of which imports only earlier ones. A command that needs one part imports only that.
  *
- *     model/         options, findings, events, and the context that carries them
+ *     model/         options, events, and the context that carries them
  *     consequences/  what a change does to files, copies, variables, events and scaling
  *     rollout/       follows a change until it settles; rolls back and removes one service
  *     stage/         keeps stages and production apart

@@ -1,12 +1,22 @@
-import { FINDING_RULES, type FindingRule } from "../../lib/service/findings/mod.ts";
+import {
+  CLUSTER_RULES,
+  DASHBOARD_RULES,
+  DEPLOY_RULES,
+  type FindingRule,
+  NETWORK_RULES,
+  NODE_RULES,
+  PLACEMENT_RULES,
+  type Rules,
+  STATE_RULES,
+} from "../../lib/service/findings/mod.ts";
 
 const INTRODUCTION = `# Findings
 
 <!-- \`make reference\` writes this page from the table of findings. Change that table. -->
 
 A finding is something that Cell has found wrong. Its code stays the same in later releases, and its sentence may change.
-\`cell health --json\` and \`cell health --all --json\` list them in \`findings\`. That field is absent if there are none,
-and with \`--all\` also until one node is newer than 0.2.0. The [metric](../operating/monitoring.md#metrics)
+\`cell health --json\` and \`cell health --all --json\` list them in \`findings\`. That field is absent if there are none.
+The [metric](../operating/monitoring.md#metrics)
 \`cell_findings\` counts them.
 
 | field | meaning |
@@ -25,38 +35,51 @@ and with \`--all\` also until one node is newer than 0.2.0. The [metric](../oper
 | past | yellow | is posted if it recurs for 3 minutes |
 | note | no trouble | none |
 
-A code of a newer node keeps the severity that it has there. A sentence of an older node that Cell does not
-recognize has the code \`unknown\`. Neither rolls an [upgrade](../operating/upgrading.md) back.`;
+A code of a newer node keeps the severity that it has there. It never rolls an [upgrade](../operating/upgrading.md) back.`;
 
-const GROUPS: Record<FindingRule["group"], readonly [title: string, text: string]> = {
-  state: [
+const DEPLOYS = `## Deploys
+
+A deploy prints the sentences of these findings, and of some above. One that "asks" is a warning that needs your consent,
+or \`--yes\`. \`cell deploy --json\` lists \`crashed\`, \`keeps-crashing\` and \`data-outside-volume\` in \`findings\`.`;
+
+const GROUPS: readonly (readonly [rules: Rules, title: string, text: string])[] = [
+  [
+    STATE_RULES,
     "Services and instances",
     "The dashboard judges these for all nodes together. A service that is down on one node is a warning while it works " +
     "on another, and a service without any working instance is a problem.",
   ],
-  node: ["A node", "Each agent finds these on its own node."],
-  network: ["The network", "`cell status` and `cell members` show these too."],
-  kept: [
-    "Kept services",
+  [NODE_RULES, "A node", "Each agent finds these on its own node."],
+  [NETWORK_RULES, "The network", "`cell status` and `cell members` show these too."],
+  [
+    PLACEMENT_RULES,
+    "Placement and roll-outs",
     "The dashboard joins those of a service into one trouble. `cell status --all` shows them too.",
   ],
-  cluster: ["The cluster", "A command or the dashboard finds these when it asks the nodes."],
-  dashboard: [
+  [CLUSTER_RULES, "The cluster", "A command or the dashboard finds these when it asks the nodes."],
+  [
+    DASHBOARD_RULES,
     "Calls and restarts",
     "Only the dashboard and notifications find these, by watching all nodes over time.",
   ],
-};
+];
 
 /** The Markdown blocks of `docs/reference/findings.md`. */
 export function findingsPage(): string[] {
-  const rules = Object.entries<FindingRule>(FINDING_RULES);
-  const sections = Object.entries(GROUPS).flatMap(([group, [title, text]]) => [
+  const sections = GROUPS.flatMap(([rules, title, text]) => [
     `## ${title}`,
     text,
-    ...rules.filter(([, rule]) => rule.group === group)
+    ...Object.entries(rules)
       .flatMap(([code, rule]) => [`### \`${code}\``, `${rule.meaning} ${rule.advice}`, consequencesText(rule)]),
   ]);
-  return [INTRODUCTION, ...sections];
+  return [INTRODUCTION, ...sections, DEPLOYS, deployTable()];
+}
+
+function deployTable(): string {
+  const rows = Object.entries(DEPLOY_RULES).map(([code, { severity, asks, advice }]) =>
+    `| \`${code}\` | ${asks ? "asks" : severity} | ${advice} |`
+  );
+  return ["| code | severity | what to do |", "|---|---|---|", ...rows].join("\n");
 }
 
 function consequencesText({ severity, fails, blocksUpgrade, isQuiet, isPerNode }: FindingRule): string {

@@ -4,9 +4,10 @@ import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
 import { LOOK_CODES } from "../../../lib/deploy/verification/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
 import { publicPortsOf } from "../../../lib/package/mod.ts";
-import type { DeployContext, DeployFinding, DeployOptions } from "../../../lib/deploy/model/mod.ts";
+import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectFleet } from "../../../lib/service/agent_client/mod.ts";
+import type { KnownFinding } from "../../../lib/service/findings/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { EXIT } from "../../command/exit_code.ts";
 import { sayPortAddresses } from "../../deploy_output/port_addresses.ts";
@@ -27,7 +28,7 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   const context = deployContext(program, agent);
   await using planned = await plan(context, { scope }, flags);
   const app = planned.app!;
-  const findings: DeployFinding[] = [];
+  const findings: KnownFinding[] = [];
   const printResult = async (failures: ReadonlyMap<string, string> = new Map()): Promise<void> =>
     flags.json &&
     await printJson({
@@ -85,7 +86,7 @@ async function showExecution(
   context: DeployContext,
   planned: Plan,
   onInterrupt: string,
-  findings: DeployFinding[],
+  findings: KnownFinding[],
 ): Promise<void> {
   const interrupt = (): void => {
     say(onInterrupt);
@@ -96,14 +97,15 @@ async function showExecution(
     if (event.kind === "step-began" && event.step.kind === "release") process.prependOnceListener("SIGINT", interrupt);
     if (event.kind === "step-ended") process.off("SIGINT", interrupt);
     if (event.kind === "finding" && LOOK_CODES.includes(event.code)) {
-      findings.push({ code: event.code, service: event.service, text: event.text });
+      const { kind: _, ...finding } = event;
+      findings.push(finding);
     }
     await context.emit(event);
   }
 }
 
 /** Returns the end of the summary line, if services keep crashing. */
-function crashingText(findings: readonly DeployFinding[]): string {
+function crashingText(findings: readonly KnownFinding[]): string {
   const names = [...new Set(findings.filter(({ code }) => code === "keeps-crashing").map(({ service }) => service!))];
   return names.length === 0 ? "" : `, but ${nameList(names)} ${names.length === 1 ? "keeps" : "keep"} crashing`;
 }

@@ -9,7 +9,7 @@ import type {
   Member,
   ServiceStatus,
 } from "../../service/agent_api/mod.ts";
-import type { DeployFinding } from "./findings.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { ReleaseOptions } from "./options.ts";
 import type { KeptOutcome, NodeOutcome, RepeatOutcome, SpreadOutcome } from "./outcomes.ts";
 import type { NamedChange, Release } from "./release.ts";
@@ -17,7 +17,7 @@ import type { Step } from "./step.ts";
 
 /** The fields of each kind of event. */
 interface EventFields {
-  "finding": DeployFinding;
+  "finding": KnownFinding;
   /** The state of a running `task`. Texts with the same `key` say the same. */
   "progress": { task: object; text: string; key: string };
   "progress-ended": { task: object };

@@ -1,8 +1,7 @@
-/** The values that all parts of a deploy share: options, findings, events, and the context that carries them. */
+/** The values that all parts of a deploy share: options, events, and the context that carries them. */
 export type { Context, DeployContext, Reporter } from "./context.ts";
 export { eventsOf } from "./event_stream.ts";
 export type { DeployEvent } from "./events.ts";
-export { type DeployFinding, FINDING_LEVELS } from "./findings.ts";
 export type { DeployOptions, ReleaseOptions, SettleOptions } from "./options.ts";
 export { type AbsentNode, type KeptOutcome, type RepeatOutcome, RolloutError, type ShareOutcome } from "./outcomes.ts";
 export type * from "./release.ts";

@@ -1,12 +1,12 @@
 /** The results of a release. `--json` prints them, so their fields never change. */
 import { type Code, OutcomeError } from "../../base/mod.ts";
 import type { DeployAnswer, KeepAnswer, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
-import type { DeployFinding } from "./findings.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { SettingChange } from "./release.ts";
 
 /** The findings of the look with which a deploy ends. Absent if it has none. */
 interface LookOutcome {
-  findings?: readonly DeployFinding[];
+  findings?: readonly KnownFinding[];
 }
 
 /** The result of a deploy on one node. `up` is null if it was detached. */

@@ -1,16 +1,16 @@
 import { answerOrWarning } from "../../service/agent_client/mod.ts";
+import type { FindingCode } from "../../service/findings/mod.ts";
 import type { Reporter } from "./context.ts";
-import type { DeployFindingCode } from "./findings.ts";
 
 /** Emits a finding for each text. */
 export function report(
   context: Reporter,
-  code: DeployFindingCode,
+  code: FindingCode,
   service: string | undefined,
   texts: string | Iterable<string>,
 ): void {
   for (const text of typeof texts === "string" ? [texts] : texts) {
-    context.emit({ kind: "finding", code, service, text });
+    context.emit({ kind: "finding", code, ...service !== undefined && { service }, text });
   }
 }
 

@@ -70,7 +70,7 @@ test("a service alone and in an application gets the same findings and refusals"
     await expect(plan(cluster.context, subject, {})).rejects.toThrow("cell secret set web KEY --new");
     cluster.secrets.add("web KEY");
     await using planned = await plan(cluster.context, subject, {});
-    expect(planned.findings).toContainEqual({ code: "variable-replaced", service: "web", text: expect.any(String) });
+    expect(planned.findings).toContainEqual(expect.objectContaining({ code: "variable-replaced", service: "web" }));
   }
 });
 

@@ -1,5 +1,6 @@
 import { prefixedName } from "../../base/mod.ts";
 import { appFolderAround } from "../../project/app/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import {
   type AppLock,
   type AppScope,
@@ -12,16 +13,7 @@ import {
   withRecognizedApp,
 } from "../app/mod.ts";
 import { reportChanges } from "../consequences/mod.ts";
-import type {
-  Context,
-  DeployContext,
-  DeployFinding,
-  DeployOptions,
-  Prepared,
-  Release,
-  Step,
-  Target,
-} from "../model/mod.ts";
+import type { Context, DeployContext, DeployOptions, Prepared, Release, Step, Target } from "../model/mod.ts";
 import { buildReleases, InheritedGuards, prepareSources, requestOf } from "../packages/mod.ts";
 import { previewRelease, withGivenFlags } from "../targets/mod.ts";
 import { runChecks } from "./checks.ts";
@@ -33,7 +25,7 @@ import { generatedSecretsOf, planSecrets } from "../secrets/mod.ts";
 /** The steps of a deploy. An application's plan holds its lock, so that it stays valid until it is disposed. */
 export interface Plan extends AsyncDisposable {
   readonly steps: readonly Step[];
-  readonly findings: readonly DeployFinding[];
+  readonly findings: readonly KnownFinding[];
   readonly services: readonly PlannedService[];
   readonly options: DeployOptions;
   /** When the deploy began, on the clock of `performance.now`. */
@@ -50,11 +42,11 @@ export interface Plan extends AsyncDisposable {
  */
 export async function plan(caller: DeployContext, subject: Subject, options: DeployOptions): Promise<Plan> {
   const beganAtMs = performance.now();
-  const findings: DeployFinding[] = [];
+  const findings: KnownFinding[] = [];
   const context: DeployContext = {
     ...caller,
     emit(event) {
-      if (event.kind === "finding") findings.push({ code: event.code, service: event.service, text: event.text });
+      if (event.kind === "finding") findings.push(event);
       return caller.emit(event);
     },
   };

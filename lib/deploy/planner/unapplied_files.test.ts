@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { lacksTools } from "../../base/testing/mod.ts";
 import { planFiles, ProjectFolder, proposeImport, writeFiles } from "../../import/mod.ts";
+import { ruleOf } from "../../service/findings/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { plan } from "../mod.ts";
-import { FINDING_LEVELS } from "../model/mod.ts";
 import { FakeCluster } from "../testing/fake_cluster.ts";
 import { compareWithImport } from "./stale_import.ts";
 
@@ -115,6 +115,6 @@ test.each<[string, string, string[]]>([
   mkdirSync(dirname(join(cluster.appFolder, path)), { recursive: true });
   writeFileSync(join(cluster.appFolder, path), text);
   await using planned = await plan(cluster.context, subject, {});
-  expect<string[]>(planned.findings.map(({ code }) => code).filter((code) => FINDING_LEVELS[code] === "warning"))
+  expect<string[]>(planned.findings.map(({ code }) => code).filter((code) => ruleOf({ code }).severity === "warning"))
     .toEqual(codes);
 });

@@ -1,4 +1,5 @@
-import type { DeployEvent, DeployFinding, Reporter } from "../model/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import type { DeployEvent, Reporter } from "../model/mod.ts";
 import { hasWorker, type LookedPlan } from "./look_at_deploy.ts";
 
 /** Passes events on, but holds back those that the look may correct: that a new service is up, and the outcome. */
@@ -20,14 +21,14 @@ export class HeldResults {
   };
 
   /** Emits the held events, corrected by the look's findings. */
-  async release(findings: readonly DeployFinding[] = []): Promise<void> {
+  async release(findings: readonly KnownFinding[] = []): Promise<void> {
     for (const event of this.#held.splice(0)) {
       await this.next(findings.length === 0 ? event : corrected(event, findings));
     }
   }
 }
 
-function corrected(event: DeployEvent, findings: readonly DeployFinding[]): DeployEvent {
+function corrected(event: DeployEvent, findings: readonly KnownFinding[]): DeployEvent {
   if ("outcome" in event) return { ...event, outcome: { ...event.outcome, findings } } as DeployEvent;
   if (event.kind !== "up-on-node" && event.kind !== "up-in-cluster") return event;
   const isCrashing = findings.some(({ code, service }) =>

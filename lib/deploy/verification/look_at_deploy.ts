@@ -1,14 +1,9 @@
 import { MS, nameList, pollWithin, SECOND } from "../../base/mod.ts";
 import { programSettings } from "../../package/mod.ts";
 import type { CrashReport } from "../../service/agent_api/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { programEvents } from "../../service/proxy_protocol/mod.ts";
-import {
-  type Context,
-  type DeployFinding,
-  type DeployOptions,
-  type PreviewedRelease,
-  TaskProgress,
-} from "../model/mod.ts";
+import { type Context, type DeployOptions, type PreviewedRelease, TaskProgress } from "../model/mod.ts";
 import { crashFindings } from "./crash_findings.ts";
 import { askLooks, lookedOf, type NodeLook } from "./node_looks.ts";
 import { unsavedDataFindings } from "./unsaved_data.ts";
@@ -23,12 +18,12 @@ const WAIT_MS_MAX = 10 * SECOND;
 const POLL_MS = 250 * MS;
 
 /** The codes of the look's findings about services. */
-export const LOOK_CODES: readonly DeployFinding["code"][] = ["crashed", "keeps-crashing", "data-outside-volume"];
+export const LOOK_CODES: readonly KnownFinding["code"][] = ["crashed", "keeps-crashing", "data-outside-volume"];
 
 /** The parts of a plan that the look reads. */
 export interface LookedPlan {
   readonly services: readonly (PreviewedRelease & { readonly action: string })[];
-  readonly findings: readonly DeployFinding[];
+  readonly findings: readonly KnownFinding[];
   readonly options: DeployOptions;
   readonly beganAtMs: number;
 }
@@ -42,7 +37,7 @@ export function hasWorker({ built: { config } }: PreviewedRelease): boolean {
 }
 
 /** Looks at all services of an executed plan, also the unchanged ones. Returns the findings, and emits only progress. */
-export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<DeployFinding[]> {
+export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<KnownFinding[]> {
   const { services, options, beganAtMs } = plan;
   // A worker that has had its trial, or has run before, is older than `watchMs`.
   const workers = services.filter(hasWorker).map(({ built }) => built.service);
@@ -66,12 +61,12 @@ export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<
     },
     { intervalMs: POLL_MS },
   );
-  const isNews = ({ service }: DeployFinding): boolean =>
+  const isNews = ({ service }: KnownFinding): boolean =>
     !plan.findings.some((told) => told.code === "files-discarded" && told.service === service);
   const text = `could not find out whether anything has crashed: ${failure}`;
   return [
     ...crashFindings(looks, options.on),
     ...unsavedDataFindings(looks).filter(isNews),
-    ...failure === undefined ? [] : [{ code: "advice-unavailable", service: undefined, text } as const],
+    ...failure === undefined ? [] : [{ code: "advice-unavailable", text } as const],
   ];
 }

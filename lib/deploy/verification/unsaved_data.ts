@@ -1,7 +1,7 @@
 import type { DeployPreview } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { VARIABLE_PREFIX } from "../consequences/mod.ts";
-import type { DeployFinding } from "../model/mod.ts";
 import { askLooks, type Looked, type NodeLook } from "./node_looks.ts";
 
 /** Whether a release has another package or other variables. An image then starts without the files of its root. */
@@ -13,14 +13,14 @@ export function replacesContainer({ changes }: Pick<DeployPreview, "changes">): 
 export async function discardedFiles(
   agent: AgentClient,
   looked: readonly Looked[],
-): Promise<{ findings: DeployFinding[]; failure: string | undefined }> {
+): Promise<{ findings: KnownFinding[]; failure: string | undefined }> {
   if (looked.length === 0) return { findings: [], failure: undefined };
   const { looks, failure } = await askLooks(agent, looked, performance.now(), "all");
   return { findings: unsavedDataFindings(looks), failure };
 }
 
 /** Returns one finding for each service and folder. */
-export function unsavedDataFindings(looks: readonly NodeLook[]): DeployFinding[] {
+export function unsavedDataFindings(looks: readonly NodeLook[]): KnownFinding[] {
   const all = looks.flatMap(({ service, findings }) => findings.map((finding) => ({ ...finding, service })));
   return [...Map.groupBy(all, ({ service, subject }) => `${service} ${subject}`).values()].map(([first]) => (
     { code: "data-outside-volume", service: first!.service, text: `${first!.service}: ${first!.text}` }

@@ -1,7 +1,7 @@
 import type { Finding, KeptService } from "../../service/agent_api/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
-import { type FindingCode, keptFindings, ruleOf } from "../../service/findings/mod.ts";
+import { type FindingCode, keptFindings, ruleOf, STATE_RULES } from "../../service/findings/mod.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
 import type { Trouble } from "./overview_types.ts";
 import { countText, durationText } from "./page/number_format.ts";
@@ -35,15 +35,17 @@ export function nodeTroubles(facts: NodeFacts, places: readonly Place[]): Troubl
   }
   if (isSilent) return outage("node-silent", "does not answer", error?.message ?? null);
   // `instanceTroubles` reports the states of services and instances, for all nodes together.
-  return (report?.findings ?? []).filter((one) => isShown(one) && ruleOf(one).group !== "state").map((finding) => {
-    const { service = null, subject, causedBy, text: detail } = finding;
-    const place = { service, nodes: [name], instances: [] };
-    // As a state of its service, it shares one notification with the service's other states.
-    if (finding.code === "site-failing") {
-      return { ...kindOf(finding), ...place, headline: "fails its visitors", detail };
-    }
-    return { ...kindOf(finding), ...place, headline: "has a problem", detail, isReported: true, subject, causedBy };
-  });
+  return (report?.findings ?? []).filter((one) => isShown(one) && !Object.hasOwn(STATE_RULES, one.code)).map(
+    (finding) => {
+      const { service = null, subject, causedBy, text: detail } = finding;
+      const place = { service, nodes: [name], instances: [] };
+      // As a state of its service, it shares one notification with the service's other states.
+      if (finding.code === "site-failing") {
+        return { ...kindOf(finding), ...place, headline: "fails its visitors", detail };
+      }
+      return { ...kindOf(finding), ...place, headline: "has a problem", detail, isReported: true, subject, causedBy };
+    },
+  );
 }
 
 function isShown(finding: Finding): boolean {

@@ -1,5 +1,7 @@
 import type { Finding, Health } from "../agent_api/mod.ts";
-import { FINDING_RULES, type FindingCode, type FindingRule } from "./table.ts";
+import { NETWORK_RULES } from "./node_rules.ts";
+import type { FindingRule } from "./rule.ts";
+import { FINDING_RULES, type FindingCode } from "./table.ts";
 
 /** A finding as its source creates it. It compiles only if its code has a row. */
 export interface KnownFinding extends Finding {
@@ -20,7 +22,6 @@ export function ruleOf(
 ): Omit<FindingRule, "meaning" | "advice"> {
   if (Object.hasOwn(FINDING_RULES, code)) return FINDING_RULES[code as FindingCode];
   return {
-    group: "node",
     severity: SEVERITIES.find((known) => known === severity) ?? "warning",
     ...(fails === "node" || fails === "cluster") && { fails },
   };
@@ -40,7 +41,7 @@ export function lineOf(finding: Finding): string {
 
 /** Whether `Health.problems` lists a node's finding. Its readers get the others from the node's status. */
 export function isInHealth(finding: Finding): boolean {
-  return ruleOf(finding).group !== "network";
+  return !Object.hasOwn(NETWORK_RULES, finding.code);
 }
 
 /** The health of a node with these findings. */
