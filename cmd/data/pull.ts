@@ -9,10 +9,9 @@ import {
   replayFrames,
   Repository,
 } from "../../lib/data/backup/mod.ts";
-import { NOT_UTF8 } from "../../lib/data/capture/mod.ts";
 import { CHANGE_FORMAT, moveEntry, namesIn, removeTreeSync } from "../../lib/data/changes/mod.ts";
 import { syncPath } from "../../lib/host/sys/mod.ts";
-import { connectToOwner, unlessTooOld, withoutStage } from "../../lib/service/agent_client/mod.ts";
+import { connectToOwner, withoutStage } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { isBackupPlace } from "../remote/placement.ts";
@@ -74,18 +73,13 @@ async function pullFromOwner(service: string, folder: string, at: Date | undefin
     throw withFolderAdvice(toCellError(error, "FAILED_PRECONDITION"), withoutStage(service));
   });
   const described = at && await askBackupState(agent, service, at);
-  const isOlder = await unlessTooOld(agent.changeFormat()) === undefined;
-  const state = await fill(
-    folder,
-    () => isOlder ? agent.pullData(service, at) : agent.pullDataAs(service, CHANGE_FORMAT, at),
-  );
+  const state = await fill(folder, () => agent.pullDataAs(service, CHANGE_FORMAT, at));
   const { backup, unprotected = [] } = (await agent.dataStatus(service)).owned ?? {};
   if (described !== undefined) {
     const problems = backup?.problem && !backup.lacking?.isOnlyProblem ? [`its backup ${backup.problem}`] : [];
     return { state, warnings: [...stateWarnings(described), ...problems] };
   }
-  // This command receives the names that only Cell 0.2.0 cannot copy.
-  const left = unprotected.filter(({ reason }) => reason !== NOT_UTF8).map(({ path }) => path);
+  const left = unprotected.map(({ path }) => path);
   return { state, warnings: left.length > 0 ? [`not protected, and so left out: ${nameList(left)}`] : [] };
 }
 

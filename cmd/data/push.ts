@@ -2,9 +2,8 @@ import { readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, nameList, orElse } from "../../lib/base/mod.ts";
 import { outwardLinks, readSourceFolder, truncatedDatabases } from "../../lib/data/backup/mod.ts";
-import { FIRST_FORMAT } from "../../lib/data/changes/mod.ts";
 import { namesIfReadable } from "../../lib/host/sys/mod.ts";
-import { connectToOwner, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { connectToOwner } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -48,11 +47,10 @@ export function pushCommand(): AnyCommand {
         `All data of ${service} will be replaced with ${folder}, ${content}.\nIts present files will be kept aside. If it runs, it will restart.`,
         yes,
       );
-      const format = await unlessTooOld(agent.changeFormat()) ?? FIRST_FORMAT;
       await reportReplacement(
         agent,
         service,
-        agent.pushData(service, readSourceFolder(realpathSync(folder), format)),
+        agent.pushData(service, readSourceFolder(realpathSync(folder))),
         "json" in command.optsWithGlobals(),
       );
     });

@@ -6,7 +6,6 @@ import {
   embeddedC,
   generateClient,
   type GeneratedClient,
-  isReleasedClient,
   type Language,
   languageNamed,
   LANGUAGES,
@@ -71,7 +70,7 @@ export function command(): AnyCommand {
       const allWarnings = [...warnings, ...client.warnings, ...misnamed(client, language, output)];
       warn(allWarnings);
 
-      if (check) file?.assertHolds(client.text, (found) => isReleasedClient(found, named, language, packageName));
+      if (check) file?.assertHolds(client.text);
       else file?.write(client.text);
       const { species, methods } = schema;
       if (options.json) {

@@ -72,9 +72,9 @@ export class ClientFile {
     );
   }
 
-  /** Throws unless the file has this text, or a text that `isEquivalent` accepts. */
-  assertHolds(text: string, isEquivalent: (found: string) => boolean): void {
-    if (this.#holds(text) || (!this.#isUtf16 && isEquivalent(this.#text ?? ""))) return;
+  /** Throws unless the file has this text. */
+  assertHolds(text: string): void {
+    if (this.#holds(text)) return;
     const flaw = this.#isUtf16 ? "is in UTF-16, not UTF-8" : "is out of date";
     const state = this.#text === undefined ? "does not exist" : flaw;
     throw refusal(`${this.path} ${state}. Run the same command without --check`);

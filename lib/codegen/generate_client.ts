@@ -1,6 +1,6 @@
-import { omitLabels, type Schema } from "../schema/mod.ts";
+import { type Schema } from "../schema/mod.ts";
 import { header } from "./generated_file_banner.ts";
-import { type Language, modelOf, type ReleasedVersion } from "./model/mod.ts";
+import { type Language, modelOf } from "./model/mod.ts";
 
 /** A generated client. */
 export interface GeneratedClient {
@@ -13,21 +13,15 @@ export interface GeneratedClient {
 }
 
 /** Generates the client of a schema. Throws INVALID_ARGUMENT for a package name that the language does not allow. */
-export function generateClient(
-  schema: Schema,
-  language: Language,
-  packageName?: string,
-  asVersion?: ReleasedVersion,
-): GeneratedClient {
-  // No released version knows the labels of tuples.
-  const model = modelOf(asVersion === undefined ? schema : JSON.parse(JSON.stringify(schema, omitLabels)), asVersion);
+export function generateClient(schema: Schema, language: Language, packageName?: string): GeneratedClient {
+  const model = modelOf(schema);
   const warnings = new Set<string>();
   const clashes = new Map<string, string>();
   const warn = (message: string, numbered?: string): void => {
     warnings.add(message);
     if (numbered !== undefined) clashes.set(message, numbered);
   };
-  const body = language.generate(model, { warn, asVersion, ...packageName !== undefined && { packageName } });
+  const body = language.generate(model, { warn, ...packageName !== undefined && { packageName } });
   return {
     text: header(language.lineComment, schema.name, schema.species, packageName) + body,
     warnings: [...warnings],

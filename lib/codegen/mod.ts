@@ -23,10 +23,6 @@
  * Only the Pydantic models keep constraints, because checking them is the purpose of that library. The client for
  * microcontrollers reads them too, for the sizes of its arrays.
  *
- * **A released client stays up to date** until its service changes (`released_clients.ts`). A generator that changes
- * its output keeps the earlier form under `asVersion`. Turned down: comparing only the species in the header, which
- * misses an edited file, a renamed type or parameter, and a changed description.
- *
  * **The parts.** Each imports only parts that stand above it in this list.
  *
  *     model/        the model of a schema, and what the printers share
@@ -47,6 +43,5 @@ export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { DEFAULT_BOUNDS, type EmbeddedBounds, embeddedBoundsOf, embeddedC, VALUE_BYTES_MAX } from "./c/mod.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";
 export { isGenerated, packageOf } from "./generated_file_banner.ts";
-export { isReleasedClient } from "./released_clients.ts";
 export { type Language, type Model, modelOf, type Operation, type Parameter, type Shape } from "./model/mod.ts";
 export { languageNamed, LANGUAGES } from "./languages.ts";

@@ -30,9 +30,7 @@ export {
   parseMethod,
   parseSchema,
   positionsOf,
-  READER_FORMS,
   type SchemaDraft,
-  schemaForEarlier,
   sortedByName,
 } from "./document/mod.ts";
 export * from "./events/mod.ts";

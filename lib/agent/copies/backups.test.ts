@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { MINUTE } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { openCapture } from "../../data/capture/mod.ts";
-import { CHANGE_FORMAT } from "../../data/changes/mod.ts";
 import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../package/mod.ts";
 import { backupFindings } from "./backup_findings.ts";
 import { OwnedBackup, stoppedBackupStatus } from "./backups.ts";
@@ -36,7 +35,6 @@ async function owner(epoch: number): Promise<OwnedBackup> {
     ended: new AbortController().signal,
     settings: () => ({ ...defaultDataSettings(), backup: join(root, "place") }),
     mayPrune: () => true,
-    format: () => CHANGE_FORMAT,
     replaceFiles: () => Promise.resolve(),
   };
   const variables = () => ({ [BACKUP_KEY_SECRET]: "the key of these tests" });

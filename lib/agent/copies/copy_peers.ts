@@ -1,10 +1,9 @@
 import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { CHANGE_FORMAT, decodeDifference, encodeDifference, FileTable, FIRST_FORMAT } from "../../data/changes/mod.ts";
+import { CHANGE_FORMAT, decodeDifference, encodeDifference, FileTable } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, SessionHeader } from "../../data/replication/mod.ts";
 import { transferGarbage } from "../../net/mod.ts";
-import { unlessTooOld } from "../../service/agent_client/mod.ts";
 
 /** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
 const COMPRESSED_BYTES_MIN = 32 * KIB;
@@ -22,63 +21,38 @@ export class CopyPeers {
   /** Returns a client for the follower that stores a copy of the service's data on `node`. */
   of(service: string, node: string): CopyPeer {
     const agent = (isBulk = false) => this.cluster.networkFor("copying data").remoteNodes.agentOf(node, isBulk);
-    let keepsOrder = false;
     return {
       async open({ failovers, ...header }, similar) {
-        const isWorthIt = similar?.format === CHANGE_FORMAT &&
+        const isWorthIt = similar !== undefined &&
           similar.entries.size + similar.blocks >= DIFFERENCE_ITEMS_MIN;
         const digests = isWorthIt ? similar.digests : NO_DIGESTS;
         const args = [service, header, CHANGE_FORMAT, digests] as const;
-        let answer = failovers && await unlessTooOld(Array.fromAsync(agent().openCopyAfter(...args, [...failovers])));
-        answer ??= await unlessTooOld(Array.fromAsync(agent().openCopyAs(...args)));
-        // Each agent with `openCopyAs` has `sendPiece` too.
-        keepsOrder = answer !== undefined;
-        const format = answer?.shift()?.[0] ?? FIRST_FORMAT;
-        const [id, ...pieces] = answer ?? await Array.fromAsync(agent().openCopy(service, header));
-        const table = isWorthIt && format === CHANGE_FORMAT
-          ? decodeDifference(similar, pieces)
-          : FileTable.decode(pieces, format);
+        const answer = failovers ? agent().openCopyAfter(...args, [...failovers]) : agent().openCopyAs(...args);
+        const [_format, id, ...pieces] = await Array.fromAsync(answer);
+        const table = isWorthIt ? decodeDifference(similar, pieces) : FileTable.decode(pieces);
         return { id: Buffer.from(id!).toString(), table };
       },
       point: async () => (await agent().copyPoint(service).catch(ignoreMissing))?.[0],
       keepHistory: (checksum) => agent().keepCopyHistory(service, checksum),
-      get keepsOrder() {
-        return keepsOrder;
-      },
       send(message, order) {
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
         if (isCompressed) transferGarbage.count(message.changes.length);
         const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
         const piece = { ...message, changes, isCompressed };
-        if (!keepsOrder || order === undefined) return agent().sendChanges(service, piece);
         return agent(changes.length >= BULK_BYTES_MIN).sendPiece(service, piece, order.number, order.base);
       },
     };
   }
 
-  async *openAs(
-    service: string,
-    header: SessionHeader,
-    wanted: number,
-    digests: Uint8Array,
-  ): AsyncGenerator<Uint8Array, void, void> {
-    const format = wanted >= CHANGE_FORMAT ? CHANGE_FORMAT : FIRST_FORMAT;
-    yield Uint8Array.of(format);
-    yield* this.open(service, header, format, digests);
-  }
-
-  async *open(
-    service: string,
-    header: SessionHeader,
-    format: number = FIRST_FORMAT,
-    digests: Uint8Array = NO_DIGESTS,
-  ): AsyncGenerator<Uint8Array, void, void> {
+  /** Begins a session. Yields the format of its changes, the id of this node's copy, and the pieces of its table. */
+  async *open(service: string, header: SessionHeader, digests: Uint8Array): AsyncGenerator<Uint8Array, void, void> {
+    yield Uint8Array.of(CHANGE_FORMAT);
     const { id, table } = await this.followerOf(service).open(header);
     yield Buffer.from(id);
-    yield* digests.length > 0 && format === CHANGE_FORMAT ? encodeDifference(table, digests) : table.encode(format);
+    yield* digests.length > 0 ? encodeDifference(table, digests) : table.encode();
   }
 
-  receive(service: string, message: CopyMessage & { isCompressed: boolean }, order?: MessageOrder): Promise<void> {
+  receive(service: string, message: CopyMessage & { isCompressed: boolean }, order: MessageOrder): Promise<void> {
     const changes = message.isCompressed
       ? zstdDecompressSync(message.changes, { maxOutputLength: CHANGES_BYTES_MAX })
       : message.changes;
@@ -87,7 +61,7 @@ export class CopyPeers {
   }
 }
 
-/** Rethrows an error unless it means that the other agent lacks the service, or the method as in Cell 0.2.0. */
+/** Rethrows an error unless it means that the other agent lacks the service. */
 function ignoreMissing(error: unknown): undefined {
-  if (!["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) throw error;
+  if (toCellError(error).code !== "NOT_FOUND") throw error;
 }

@@ -50,14 +50,11 @@ export class DataLeases extends Ownership {
     cluster.beforeJoin = () => this.#prepareJoin();
     const load = (): Promise<DataNode> => this.load();
     cluster.answer({
-      async *openCopy(_caller, service, header) {
-        yield* (await load()).peers.open(service, header);
+      async *openCopyAs(_caller, service, header, _format, digests) {
+        yield* (await load()).peers.open(service, header, digests);
       },
-      async *openCopyAs(_caller, service, header, format, digests) {
-        yield* (await load()).peers.openAs(service, header, format, digests);
-      },
-      async *openCopyAfter(_caller, service, header, format, digests, failovers) {
-        yield* (await load()).peers.openAs(service, { ...header, failovers }, format, digests);
+      async *openCopyAfter(_caller, service, header, _format, digests, failovers) {
+        yield* (await load()).peers.open(service, { ...header, failovers }, digests);
       },
       async copyPoint(_caller, service) {
         const point = await (await load()).peers.followerOf(service).point();
@@ -65,7 +62,6 @@ export class DataLeases extends Ownership {
       },
       keepCopyHistory: async (_caller, service, checksum) =>
         await (await load()).peers.followerOf(service).keepHistory(checksum),
-      sendChanges: async (_caller, service, message) => await (await load()).peers.receive(service, message),
       sendPiece: async (_caller, service, message, number, base) =>
         await (await load()).peers.receive(service, message, { number, base }),
     });

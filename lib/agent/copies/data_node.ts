@@ -1,9 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, FORMAT_8_CONDITION, orElse } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { finishReplacement } from "../../data/backup/mod.ts";
 import type { Capture } from "../../data/capture/mod.ts";
-import { CHANGE_FORMAT, FIRST_FORMAT } from "../../data/changes/mod.ts";
 import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import {
@@ -156,11 +155,7 @@ export class DataNode implements DataApi {
   async dataStatus(service: string): Promise<NodeDataStatus> {
     await this.options.fleet().informed();
     await this.transfers.checkBackupPlace(service);
-    return await nodeDataStatus(
-      this.options.cluster.name,
-      this.#required(service),
-      this.transfers.omittedFromPull(service),
-    );
+    return await nodeDataStatus(this.options.cluster.name, this.#required(service));
   }
 
   holdData(service: string): AsyncGenerator<boolean, void, void> {
@@ -234,11 +229,6 @@ export class DataNode implements DataApi {
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
     const endBackup = this.transfers.onOwner({
-      // One release brought both the eighth format of packages and the second format of changes.
-      format: () =>
-        this.options.fleet().placement?.runsOnlyWhere(service, FORMAT_8_CONDITION) === false
-          ? FIRST_FORMAT
-          : CHANGE_FORMAT,
       mayPrune: () => !this.ownership.isHeld(service),
       service,
       folder,

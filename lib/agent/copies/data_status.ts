@@ -1,6 +1,5 @@
 import { lstatSync } from "node:fs";
 import { counted, nameList, orElse, takeoverAdvice } from "../../base/mod.ts";
-import type { UnprotectedFile } from "../../data/capture/mod.ts";
 import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
@@ -43,12 +42,8 @@ export interface LocalCopy {
   imageVolumes(): readonly string[] | undefined;
 }
 
-/** See `DataApi.dataStatus`, and `Transfers.omittedFromPull` for `omitted`. */
-export async function nodeDataStatus(
-  node: string,
-  copy: LocalCopy,
-  omitted: readonly UnprotectedFile[] = [],
-): Promise<NodeDataStatus> {
+/** See `DataApi.dataStatus`. */
+export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<NodeDataStatus> {
   const { disk, replica } = copy;
   const followed = await disk.position();
   const { files, caches } = followed === undefined ? await listFiles(copy) : { files: [], caches: [] };
@@ -91,7 +86,7 @@ export async function nodeDataStatus(
         : [],
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
-    owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files, omitted),
+    owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
     ...copy.backupPlace() !== undefined && { hasBackup: true },
     ...volumes.length > 0 && { filledVolumes: volumes },
   };
@@ -231,9 +226,7 @@ function ownedStatus(
   { settings, backup, nodeName, ownName }: LocalCopy,
   owner: Owner,
   files: readonly DataFile[],
-  omitted: readonly UnprotectedFile[] = [],
 ): OwnedDataStatus {
-  const unprotected = new Map([...owner.capture.unprotected, ...omitted].map((file) => [file.path, file]));
   const others = [...owner.links.values()].map((link): CopyStatus => {
     const { node, id = "", lagMs, isSilent, isFull, isFailing, error = null, failures } = link;
     const isInSync = owner.isInSync(id) && !isFull && !isFailing;
@@ -250,7 +243,7 @@ function ownedStatus(
     fileCount: files.length,
     bytes: files.reduce((total, { bytes }) => total + bytes, 0),
     files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
-    unprotected: [...unprotected.values()].slice(0, LISTED_FILES_MAX),
+    unprotected: owner.capture.unprotected.slice(0, LISTED_FILES_MAX),
     backup: backup(),
     ...settings()!.stayUp && { failover: failoverStatus(owner, settings()!, ownName()) },
   };

@@ -11,8 +11,6 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
   settings(): DataSettings;
   /** Whether old generations of the backup may be deleted; see `BackupSource`. */
   mayPrune(): boolean;
-  /** The backup's format of changes; see `BackupSource`. */
-  format(): number;
   /**
    * Stops the service and runs `work` on its data folder, which then has no SQLite `-wal` files; see
    * `Replica.replaceFiles`. This `OwnedData` is no longer valid afterwards.

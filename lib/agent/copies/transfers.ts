@@ -13,7 +13,6 @@ import {
 } from "../../base/mod.ts";
 import {
   type Author,
-  convertFrames,
   describeState,
   noteReleaseStart,
   readBackup,
@@ -24,8 +23,7 @@ import {
   schemaChangesSince,
   type Variables,
 } from "../../data/backup/mod.ts";
-import { NOT_UTF8, type UnprotectedFile } from "../../data/capture/mod.ts";
-import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
+import { CHANGE_FORMAT, FileTable, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
 import { copiesFolder } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
@@ -44,27 +42,21 @@ import { migrationStart } from "./migration_start.ts";
 import type { OwnedData } from "./owned_data.ts";
 
 const STAGED = "staged";
-/** The folder for the states of the backup that are being converted for an older command. */
-const CONVERTED = "converted";
 /** How long a deploy waits for the backup to store the present files, and for a probe of its place. */
 const STORE_MS_MAX = 3 * SECOND;
 const PROBE_MS_MAX = 7 * SECOND;
-/** How long after its pull a command of Cell 0.2.0 may ask which files were left out. */
-const OMITTED_KEPT_MS = 30 * SECOND;
 /** How long a push or a restore waits for a database server to start on its new files. */
 const START_MS_MAX = 10 * MINUTE;
 
 interface Entry extends OwnedData {
   readonly metaFolder: string;
   readonly backup: OwnedBackup;
-  omitted?: { readonly files: readonly UnprotectedFile[]; readonly untilMs: number };
 }
 
 /** The backups, pulls, pushes and restores of the data that this node owns. */
 export class Transfers implements DataTransferApi {
   readonly #entries = new Map<string, Entry>();
   readonly #replacing = new Set<string>();
-  #conversions = 0;
   /** Resolves when the final backup uploads have ended for all data that this node no longer owns. */
   lastUploads: Promise<unknown> = Promise.resolve();
 
@@ -83,7 +75,6 @@ export class Transfers implements DataTransferApi {
     const backup = new OwnedBackup(owned, metaFolder, variables, secrets, log, () => clusterPlaceOf(service));
     // Remove staged files that a crash may have left.
     if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));
-    if (this.#conversions === 0) removeTreeSync(join(metaFolder, CONVERTED));
     this.#entries.set(service, { ...owned, metaFolder, backup });
     return async () => {
       this.#entries.delete(service);
@@ -118,12 +109,6 @@ export class Transfers implements DataTransferApi {
 
   backupStatus(service: string): BackupStatus | null {
     return this.#entries.get(service)?.backup.status ?? null;
-  }
-
-  /** The files that a command of Cell 0.2.0 has just been unable to pull. It warns only if they count as unprotected. */
-  omittedFromPull(service: string): readonly UnprotectedFile[] {
-    const omitted = this.#entries.get(service)?.omitted;
-    return omitted !== undefined && performance.now() < omitted.untilMs ? omitted.files : [];
   }
 
   /** See `DataApi.tryBackup`. `copy` stands for the owner while the data has none. */
@@ -171,21 +156,14 @@ export class Transfers implements DataTransferApi {
     return Promise.resolve(CHANGE_FORMAT);
   }
 
-  async *pullDataAs(service: string, wanted: number, at?: Date): AsyncGenerator<DataFrame, void, void> {
-    const format = wanted >= CHANGE_FORMAT ? CHANGE_FORMAT : FIRST_FORMAT;
-    if (at !== undefined) return yield* this.#pullBackup(service, format, at);
+  async *pullDataAs(service: string, _format: number, at?: Date): AsyncGenerator<DataFrame, void, void> {
     const entry = this.#required(service);
-    using reader = entry.capture.reader(new FileTable(format));
+    if (at !== undefined) return yield* readBackup(await entry.backup.flushed(), at.getTime());
+    using reader = entry.capture.reader(new FileTable());
     for await (const frame of readFrames(reader)) {
       if (entry.ended.aborted) throw notOwner(service);
       yield frame;
     }
-    const files = reader.lacking.filter(({ reason }) => reason === NOT_UTF8);
-    if (format === FIRST_FORMAT) entry.omitted = { files, untilMs: performance.now() + OMITTED_KEPT_MS };
-  }
-
-  async *pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void> {
-    yield* this.pullDataAs(service, FIRST_FORMAT, at);
   }
 
   async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
@@ -228,19 +206,6 @@ export class Transfers implements DataTransferApi {
 
   schemaChanges(service: string, release: number): Promise<SchemaChanges | null> {
     return Promise.resolve(schemaChangesSince(this.#required(service), release));
-  }
-
-  async *#pullBackup(service: string, format: number, at: Date): AsyncGenerator<DataFrame, void, void> {
-    const { backup, metaFolder } = this.#required(service);
-    const signal = currentCall()?.signal;
-    const frames = readBackup(await backup.flushed(), at.getTime());
-    if (format === CHANGE_FORMAT) return yield* frames;
-    this.#conversions++;
-    try {
-      yield* convertFrames(frames, format, join(metaFolder, CONVERTED, crypto.randomUUID()), signal);
-    } finally {
-      this.#conversions--;
-    }
   }
 
   /** Replaces a service's files with `frames`. `signal` can cancel it only before the folder is modified. */

@@ -349,19 +349,9 @@ export const PEER_METHODS = {
   },
 
   /**
-   * Starts replicating a service's data from the caller to this node. Streams the id of this node's copy, and then its
-   * file table in pieces.
-   */
-  openCopy: {
-    since: "0.2.0",
-    from: "manager",
-    params: [...sessionParams],
-    result: piece,
-    resultStream: true,
-  },
-  /**
-   * Like `openCopy`, for a caller that knows changes up to `format`. The stream begins with one byte: the format of the
-   * table and of the session's changes. With the `digests` of a similar table, only the difference from it follows.
+   * Starts replicating a service's data from the caller to this node. The caller knows changes up to `format`. Streams one
+   * byte with the format of the session's changes, the id of this node's copy, and then its file table in pieces. With
+   * the `digests` of a similar table, only the difference from it follows.
    */
   openCopyAs: {
     since: "0.3.0",
@@ -399,17 +389,8 @@ export const PEER_METHODS = {
   },
   /**
    * Applies one piece of a batch of changes to this node's copy of a service's data. The last piece is answered when
-   * the batch is on disk, which takes long for a whole folder.
-   */
-  sendChanges: {
-    since: "0.2.0",
-    from: "manager",
-    params: [{ name: "service", type: name }, { name: "message", type: copyMessage }],
-    result: { kind: "undefined" },
-    timeoutMs: 10 * MINUTE,
-  },
-  /**
-   * Like `sendChanges`, with several calls in flight. This node applies a session's pieces by their numbers, from 0.
+   * the batch is on disk, which takes long for a whole folder. Several calls may be in flight, and this node applies a
+   * session's pieces by their numbers, from 0.
    * `base` must be the checksum of the session's previous batch, or empty in the first.
    */
   sendPiece: {

@@ -188,7 +188,7 @@ export function serviceTables(model: Model, { prefix }: CTypes, tables: CTables)
     "",
     block(`static const cell__service ${prefix}__service =`, [
       `.name = ${quoted(model.name)}, .species = ${quoted(model.species)}, .method_count = ${rows.length},`,
-      model.positions !== undefined && `.positions = ${quoted(model.positions)},`,
+      `.positions = ${quoted(model.positions)},`,
       `.types = ${bytesCode(model.negotiationTail)},`,
     ], "};"),
     rows.length > 0 && ["", block(`static const cell__method ${prefix}__methods[] =`, rows, "};")],

@@ -36,7 +36,6 @@ export const c: Language = {
   extension: ".h",
   lineComment: "//",
   hasPackages: true,
-  runtimeIn: () => lines(runtimeOnce()),
   generate(model, { packageName, warn }) {
     return cClient(model, cPrefix(model, packageName), warn).text;
   },

@@ -7,7 +7,6 @@ import { aligned, block, byteString, comment, quoted } from "./go_syntax.ts";
 /** The client's type, its constructor and its methods. */
 export function clientType(model: Model, names: GoNames): Lines[] {
   const { client } = names;
-  const positions = model.positions === undefined ? "" : `${quoted(model.positions)}, `;
   return [
     [
       comment("Species is the fingerprint of the schema that this file was made from."),
@@ -24,7 +23,9 @@ export function clientType(model: Model, names: GoNames): Lines[] {
       comment(`New${client} returns a client, which connects at its first call.`),
       block(
         `func New${client}(options ...ClientOption) *${client}`,
-        `return &${client}{newChannel(${quoted(model.name)}, Species, schemaTypes, ${positions}options)}`,
+        `return &${client}{newChannel(${quoted(model.name)}, Species, schemaTypes, ${
+          quoted(model.positions)
+        }, options)}`,
       ),
     ],
     [

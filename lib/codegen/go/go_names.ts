@@ -51,19 +51,15 @@ export class GoNames {
   readonly #names = new Map<object, string>();
   readonly #internals = new Map<string, string>();
 
-  constructor(
-    model: Declarations,
-    private readonly warn: (message: string) => void,
-    runtimeNames: readonly string[] = RUNTIME_NAMES,
-  ) {
-    this.#internalNames = new Set(runtimeNames.filter((name) => /[A-Z]/.test(name)));
+  constructor(model: Declarations, private readonly warn: (message: string) => void) {
+    this.#internalNames = new Set(RUNTIME_NAMES.filter((name) => /[A-Z]/.test(name)));
     this.client = `${pascalCase(model.name)}Client`;
     this.isClient = !("root" in model);
     const own = [this.client, `New${this.client}`, "Species", "schemaTypes"];
     const root = "root" in model ? exportedName(model.name) : undefined;
     const within = (name: string): string => root === undefined ? name : nameWithin(root, name);
     this.prefix = root === undefined ? "" : `${root}_`;
-    const reserved = root === undefined ? [...runtimeNames, ...own] : SUPPORT.map((name) => this.prefix + name);
+    const reserved = root === undefined ? [...RUNTIME_NAMES, ...own] : SUPPORT.map((name) => this.prefix + name);
     this.#package = new Scope(new Set(reserved), warn);
     for (const declaration of model.declarations) {
       this.#names.set(declaration, this.#package.claim(within(exportedName(declaration.name)), declaration.name));

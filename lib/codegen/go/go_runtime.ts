@@ -60,6 +60,3 @@ export const RUNTIME_NAMES: readonly string[] = [
   ...RUNTIME_TEXT.match(/(?<=^(?:func|type|var|const) )\w+/gm)!,
   ...RUNTIME_TEXT.match(/^(?:var|const) \([^]*?^\)/gm)!.flatMap((group) => group.match(/(?<=^\t)\w+/gm)!),
 ];
-
-/** The functions that write JSON, which the runtime of Cell 0.1.0 lacks. */
-export const JSON_NAMES: readonly string[] = json.match(/(?<=^func )\w+/gm)!;

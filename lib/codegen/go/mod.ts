@@ -23,7 +23,7 @@ import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name_check.ts";
 import { jsonMethods } from "./go_json_methods.ts";
 import { GoNames } from "./go_names.ts";
-import { JSON_NAMES, RUNTIME_IMPORTS, RUNTIME_NAMES, RUNTIME_TEXT } from "./go_runtime.ts";
+import { RUNTIME_IMPORTS, RUNTIME_TEXT } from "./go_runtime.ts";
 import { spell } from "./go_type_expressions.ts";
 import { structCodec, structType } from "./go_structs.ts";
 import { block, comment, isPackageName, KEYWORDS } from "./go_syntax.ts";
@@ -39,31 +39,24 @@ export const go: Language = {
   lineComment: "//",
   hasPackages: true,
   fileNameProblem,
-  runtimeIn: () => RUNTIME_TEXT.trim(),
   generate,
 };
 
-function generate(
-  model: Model,
-  { packageName = defaultPackage(model.name), warn, asVersion }: LanguageOptions,
-): string {
+function generate(model: Model, { packageName = defaultPackage(model.name), warn }: LanguageOptions): string {
   if (!isPackageName(packageName)) {
     const message = `--package: expected the name of a Go package, such as orders, found ${jsonText(packageName)}`;
     throw new CellError("INVALID_ARGUMENT", message);
   }
-  const hasJson = asVersion !== "0.1.0";
-  const names = new GoNames(model, warn, RUNTIME_NAMES.filter((name) => hasJson || !JSON_NAMES.includes(name)));
+  const names = new GoNames(model, warn);
   const declared = model.declarations.map((declaration) => declarationOf(declaration, names));
-  // No released runtime carries the fields of a newer release.
-  const imports = RUNTIME_IMPORTS.filter((name) => asVersion === undefined || name !== '"unique"');
   const sections: Lines[] = [
     [comment(`Package ${packageName} is a client of the service ${model.name}.`, model.doc), `package ${packageName}`],
-    ["import (", indented("\t", imports), ")"],
+    ["import (", indented("\t", RUNTIME_IMPORTS), ")"],
     ...clientType(model, names),
     ...declared.flatMap(({ types }) => types),
     "// ---- How the types and methods of this service travel ----",
     ...declared.flatMap(({ codecs }) => codecs),
-    ...model.declarations.flatMap((declaration) => hasJson ? jsonMethods(declaration, names) : []),
+    ...model.declarations.flatMap((declaration) => jsonMethods(declaration, names)),
     model.shapes.map((shape) => shape.kind === "constant" && constantCodec(shape, names)),
     ...methodTables(model, names),
     "// ---- The runtime, which is the same in every client ----",

@@ -7,7 +7,6 @@ import { block, byteArray, javadoc, parenthesized, quoted, spaced } from "./java
 /** The fields, constructors and methods of the client's class. */
 export function clientMembers(model: Model, names: JavaNames): Lines[] {
   const { client } = names;
-  const positions = model.positions === undefined ? "" : `${quoted(model.positions)}, `;
   return [
     `/** The fingerprint of the schema that this file was made from. */
 public static final String SPECIES = "${model.species}";
@@ -22,7 +21,7 @@ public ${client}() {
 
 /** Makes a client that looks for its service elsewhere. */
 public ${client}(CellOptions options) {
-  this(new CellChannel(options, ${quoted(model.name)}, SPECIES, ${positions}WireMethods.TYPES), null);
+  this(new CellChannel(options, ${quoted(model.name)}, SPECIES, ${quoted(model.positions)}, WireMethods.TYPES), null);
 }
 
 private ${client}(CellChannel channel, Duration timeout) {

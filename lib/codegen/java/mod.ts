@@ -9,7 +9,7 @@
  * leaves the common words to the service.
  */
 import { CellError, jsonText } from "../../base/mod.ts";
-import { indented, type Language, type LanguageOptions, type Lines, lines, type Model } from "../model/mod.ts";
+import { type Language, type LanguageOptions, type Lines, lines, type Model } from "../model/mod.ts";
 import { clientMembers, methodTable } from "./java_client.ts";
 import { typesOf } from "./java_declarations.ts";
 import { clientName, JavaNames } from "./java_names.ts";
@@ -27,7 +27,6 @@ export const java: Language = {
   lineComment: "//",
   hasPackages: true,
   requiredFileName: (model) => `${clientName(model)}.java`,
-  runtimeIn: () => inAscii(lines(indented("  ", spaced(...RUNTIME_TYPES)))),
   generate,
 };
 

@@ -2,26 +2,21 @@ import { type MacroInput, type Method, omitLabels, positionsOf, type Schema, typ
 import { carriersOf } from "./carriers.ts";
 import { docOf } from "./doc_comments.ts";
 import type { Model, Operation, Parameter, TypeModel } from "./intermediate_model.ts";
-import type { ReleasedVersion } from "./language.ts";
 import { negotiationHead, negotiationTail } from "./negotiation_payload.ts";
 import { type Constraints, ShapeTable } from "./shapes_from_types.ts";
 import { cyclicSlots, partsFirst } from "./recursive_type_cycles.ts";
 
 /** Builds the generators' model from a schema. */
-export function modelOf(schema: Schema, asVersion?: ReleasedVersion, constraints: Constraints = "dropped"): Model {
-  const table = new ShapeTable(schema.types, constraints, asVersion);
+export function modelOf(schema: Schema, constraints: Constraints = "dropped"): Model {
+  const table = new ShapeTable(schema.types, constraints);
   const methods = Object.keys(schema.methods).sort()
     .map((name, index) => operationOf(name, index, schema.methods[name]!, table));
   const declared = declarationsOf(table);
-  if (asVersion === undefined) {
-    for (const carrier of carriersOf(methods)) {
-      Object.assign(carrier, { isCarrier: true });
-    }
-  }
+  for (const carrier of carriersOf(methods)) Object.assign(carrier, { isCarrier: true });
   return {
     name: schema.name,
     species: schema.species,
-    positions: asVersion === undefined ? positionsOf(schema) : undefined,
+    positions: positionsOf(schema),
     doc: docOf(schema),
     methods,
     shapes: table.shapes,

@@ -1,24 +1,14 @@
 import { CONTROLS } from "../../base/mod.ts";
 import { type Annotations, documentation, type Type } from "../../schema/mod.ts";
 import type { Doc } from "./intermediate_model.ts";
-import type { ReleasedVersion } from "./language.ts";
 
 const LINE_END = /\r\n|[\n\r\u0085\u2028\u2029]/;
 /** Matches control characters and the byte order mark, which Go rejects inside a file. */
 const UNPRINTABLE = new RegExp(`[${CONTROLS}\\ufeff]`, "gu");
-const REORDERING = /[\u202a-\u202e\u2066-\u2069]/g;
 
 /** Builds a doc comment from a description and the constraints of its type. */
-export function docOf(
-  { deprecated, ...about }: Annotations & { doc?: string },
-  type?: Type,
-  asVersion?: ReleasedVersion,
-): Doc {
-  // Cell 0.1.0 did not escape the characters that reorder text in a pattern, but left them out.
-  const shown: Type | undefined = type && asVersion === "0.1.0"
-    ? JSON.parse(JSON.stringify(type).replace(REORDERING, ""))
-    : type;
-  const lines = documentation(about, shown).flatMap(printableLines);
+export function docOf({ deprecated, ...about }: Annotations & { doc?: string }, type?: Type): Doc {
+  const lines = documentation(about, type).flatMap(printableLines);
   return deprecated === undefined ? { lines } : { lines, deprecated: printableLines(deprecated).join(" ") };
 }
 

@@ -10,9 +10,9 @@ export interface Model {
   readonly species: string;
   /**
    * The fingerprint of the names of parameters and the labels of tuples. A client negotiates with a server of its own
-   * species that has another one. Undefined in the client of a released version, which neither checks nor carries.
+   * species that has another one.
    */
-  readonly positions: string | undefined;
+  readonly positions: string;
   readonly doc: Doc;
   /** The methods, in the order of their wire indexes. */
   readonly methods: readonly Operation[];

@@ -16,10 +16,6 @@ export interface Language {
   requiredFileName?(model: Model): string;
   /** Why a client could not be used under a file's name; undefined if it can. */
   fileNameProblem?(fileName: string): string | undefined;
-  /** Returns the runtime of a client, or this version's runtime if the text does not mark its bounds. */
-  runtimeIn(client: string): string;
-  /** Removes from a client's text the differences between versions of Cell that `generate` cannot reproduce. */
-  comparable?(text: string): string;
   /**
    * Generates the client's file without its header, and with a trailing newline. The output is deterministic. Throws
    * INVALID_ARGUMENT for a package name that the language does not allow.
@@ -27,15 +23,10 @@ export interface Language {
   generate(model: Model, options: LanguageOptions): string;
 }
 
-/** A released version of Cell that generates clients. */
-export type ReleasedVersion = "0.1.0" | "0.2.0" | "0.3.0" | "0.4.0";
-
 /** The options of `Language.generate`. */
 export interface LanguageOptions {
   /** The value of `--package`. */
   readonly packageName?: string;
-  /** Writes everything but the runtime as this version of Cell did. @default this version */
-  readonly asVersion?: ReleasedVersion | undefined;
   /** Reports a warning, such as that a clashing name got the identifier `numbered`. */
   readonly warn: (message: string, numbered?: string) => void;
 }

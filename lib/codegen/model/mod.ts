@@ -29,7 +29,7 @@ export {
   type UnionShape,
   type Variant,
 } from "./intermediate_model.ts";
-export type { Language, LanguageOptions, ReleasedVersion } from "./language.ts";
+export type { Language, LanguageOptions } from "./language.ts";
 export { type MacroTargetLanguage, refuse, unreported } from "./macro_target_language.ts";
 export { indented, type Lines, lines } from "./source_lines.ts";
 export { literalText } from "./union_decision_table.ts";

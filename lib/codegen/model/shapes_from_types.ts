@@ -10,7 +10,6 @@ import {
   unionPlan,
 } from "../../schema/mod.ts";
 import { docOf } from "./doc_comments.ts";
-import type { ReleasedVersion } from "./language.ts";
 import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, Slot } from "./intermediate_model.ts";
 import { alternativesText, literalText, unionTable } from "./union_decision_table.ts";
 import { literalName, literalOf, variantNames } from "./variant_names.ts";
@@ -36,7 +35,6 @@ export type Constraints = "dropped" | "kept";
 export class ShapeTable {
   readonly shapes: Shape[] = [];
   readonly #keepsConstraints: boolean;
-  readonly #asVersion: ReleasedVersion | undefined;
   readonly #sourceNames = new Map<Type, string>();
   /** A cache of shapes. Unnamed shapes are keyed by their parts, and declarations by their type. */
   readonly #known = new Map<string | Type, Shape>();
@@ -45,12 +43,7 @@ export class ShapeTable {
   readonly #named: Declaration[] = [];
   readonly #unnamed: Declaration[] = [];
 
-  constructor(
-    private readonly definitions: Definitions,
-    constraints: Constraints = "dropped",
-    asVersion?: ReleasedVersion,
-  ) {
-    this.#asVersion = asVersion;
+  constructor(private readonly definitions: Definitions, constraints: Constraints = "dropped") {
     this.#keepsConstraints = constraints === "kept";
     for (const [name, { type }] of Object.entries(definitions)) this.#sourceNames.set(type, name);
   }
@@ -70,7 +63,7 @@ export class ShapeTable {
     const shape = this.shapeOf(about.type, place);
     const isOnlyAbsent = isOptional && shape.kind === "nullable" &&
       nilMeaning(about.type, this.definitions) !== "null";
-    const doc = docOf(about, resolve(about.type, this.definitions), this.#asVersion);
+    const doc = docOf(about, resolve(about.type, this.definitions));
     return { name, doc, shape: isOnlyAbsent ? shape.of : shape, isOptional, isIndirect: false };
   }
 
@@ -131,7 +124,7 @@ export class ShapeTable {
     const known = this.#known.get(type);
     if (known !== undefined) return known;
     const isNamed = this.#sourceNames.has(type);
-    const doc = isNamed ? docOf(this.definitions[name]!, type, this.#asVersion) : docOf({});
+    const doc = isNamed ? docOf(this.definitions[name]!, type) : docOf({});
     const text = (isNamed && kind !== "enum" ? name : typeText(type)).toWellFormed();
     const declaration = this.#intern(type, { kind, name, doc, text } as Declaration, type) as Declaration;
     (isNamed ? this.#named : this.#unnamed).push(declaration);

@@ -30,16 +30,14 @@ export const python: Language = {
   extension: ".py",
   lineComment: "#",
   fileNameProblem,
-  runtimeIn: () => RUNTIME.trim(),
   generate,
 };
 
-function generate(model: Model, { warn, asVersion }: LanguageOptions): string {
+function generate(model: Model, { warn }: LanguageOptions): string {
   const clients = [`${pascalCase(model.name)}Client`, `Async${pascalCase(model.name)}Client`] as const;
   const types = new PythonTypes(
     model,
     new Scope(new Set([...KEYWORDS, ...RUNTIME_NAMES, ...TYPING, ...clients]), warn),
-    asVersion,
   );
   const methods = new PythonMethods(model, types, warn);
   const client = (isAsync: boolean): string => {
@@ -80,7 +78,7 @@ function generate(model: Model, { warn, asVersion }: LanguageOptions): string {
       literal(model.name),
       literal(model.species),
       hexString(model.negotiationTail),
-      ...model.positions === undefined ? [] : [literal(model.positions)],
+      literal(model.positions),
     ], ")"),
   );
   return `${[head, RUNTIME, ...declarations, tables, client(false), client(true)].join("\n\n\n")}\n`;

@@ -36,17 +36,15 @@ export class PythonMethods {
   readonly #names: ReadonlyMap<Operation, string>;
   /** The methods' names, which shadow builtins such as `list` in the annotations of their class. */
   readonly #hidden: ReadonlySet<string>;
-  readonly #carries: boolean;
 
   constructor(
-    { methods, positions }: Model,
+    { methods }: Model,
     private readonly types: PythonTypes,
     private readonly warn: (message: string) => void,
   ) {
     const scope = new Scope(CLIENT_NAMES, warn);
     this.#names = new Map(methods.map((method) => [method, scope.claim(snakeCase(method.name), method.name)]));
     this.#hidden = new Set(this.#names.values());
-    this.#carries = positions !== undefined;
   }
 
   /** The source of a method. */
@@ -71,7 +69,7 @@ export class PythonMethods {
     const about = described.filter(([, { doc }]) => doc.lines.length > 0)
       .flatMap(([name, { doc }]) => indented(INDENT, `${name}: ${doc.lines.join(`\n${INDENT}`)}`));
     return lines(
-      request !== undefined && this.#carries && "@_takes_record",
+      request !== undefined && "@_takes_record",
       renamed.length > 0 && listed("@_with_wire_names({", renamed, "})", 1),
       listed(`${awaits ? "async " : ""}def ${this.#names.get(method)}(`, ["self", ...params], `) -> ${returned}:`, 1),
       indented(

@@ -7,7 +7,6 @@ import {
   type Literal,
   type ObjectShape,
   pascalCase,
-  type ReleasedVersion,
   type ScalarKind,
   Scope,
   type Shape,
@@ -26,10 +25,8 @@ export class PythonTypes {
    * The declarations that have not been emitted yet. Annotations that use them are forward references, and need quotes.
    */
   readonly #ahead: Set<Shape>;
-  readonly #asVersion: ReleasedVersion | undefined;
 
-  constructor(private readonly model: Declarations, scope: Scope, asVersion?: ReleasedVersion) {
-    this.#asVersion = asVersion;
+  constructor(private readonly model: Declarations, scope: Scope) {
     this.#ahead = new Set(model.declarations);
     for (const shape of model.declarations) this.names.set(shape, scope.claim(pascalCase(shape.name), shape.name));
   }
@@ -103,9 +100,8 @@ export class PythonTypes {
   }
 
   #typedDict({ fields, doc }: ObjectShape, name: string): string {
-    // For pyright, a key in the body of a class hides the builtin or the type of the same name. Cell 0.1.0
-    // ignored that.
-    const keys = new Set(this.#asVersion === "0.1.0" ? [] : fields.map((field) => field.name));
+    // For pyright, a key in the body of a class hides the builtin or the type of the same name.
+    const keys = new Set(fields.map((field) => field.name));
     const types = fields.map(({ shape, isOptional }) =>
       isOptional ? `NotRequired[${this.quoted(shape, "", keys)}]` : this.quoted(shape, "", keys)
     );

@@ -24,7 +24,6 @@ export const rust: Language = {
   aliases: ["rs"],
   extension: ".rs",
   lineComment: "//",
-  runtimeIn: () => block("mod runtime", rustRuntime()),
   generate(model, { warn }) {
     return lines(
       "#[allow(unused_imports, unreachable_pub)]",

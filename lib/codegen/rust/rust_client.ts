@@ -40,7 +40,6 @@ export function rustMethodNames(model: Model, types: RustTypes): string[] {
 export function clientCode(model: Model, types: RustTypes): string {
   const { clientName } = types;
   const names = rustMethodNames(model, types);
-  const pack = model.positions === undefined ? "rt::Arguments::new" : "self.client.arguments";
   const about = `A client of the service \`${model.name}\`. Its clones share one connection, and so may threads.`;
   return lines(
     documented({ ...model.doc, lines: [about, ...model.doc.lines.length > 0 ? ["", ...model.doc.lines] : []] }),
@@ -49,14 +48,14 @@ export function clientCode(model: Model, types: RustTypes): string {
     "",
     block(`impl ${clientName}`, [
       OWN_METHODS,
-      model.methods.map((method) => ["", methodCode(method, names[method.index]!, types, pack)]),
+      model.methods.map((method) => ["", methodCode(method, names[method.index]!, types)]),
     ]),
     "",
     block(`impl Default for ${clientName}`, block("fn default() -> Self", "Self::new()")),
   );
 }
 
-function methodCode(method: Operation, name: string, types: RustTypes, pack: string): Lines {
+function methodCode(method: Operation, name: string, types: RustTypes): Lines {
   const { params, doc, result } = method;
   const names = types.snakeNames(params, types.constructors);
   const declared = params.map((param, index) => `, ${names[index]}: ${parameterType(param, types)}`).join("");
@@ -72,7 +71,7 @@ function methodCode(method: Operation, name: string, types: RustTypes, pack: str
     block(
       `pub fn ${name}(&self${declared}) -> ${answer}<${types.type(result)}>`,
       block(
-        `self.client.${verb}::<${types.codec(result)}>(&METHODS[${method.index}], ${pack}(|_args|`,
+        `self.client.${verb}::<${types.codec(result)}>(&METHODS[${method.index}], self.client.arguments(|_args|`,
         [params.map((param, index) => `_args.${argumentCode(param, names[index]!, types)}?;`), "Ok(())"],
         `})${items})`,
       ),
@@ -121,7 +120,7 @@ export function serviceTables({ name, species, positions, methods, negotiationTa
     block("static SERVICE: rt::Service = rt::Service", [
       `name: ${quoted(name)},`,
       `species: ${quoted(species)},`,
-      positions !== undefined && `positions: ${quoted(positions)},`,
+      `positions: ${quoted(positions)},`,
       `types: ${byteString(negotiationTail)},`,
     ], "};"),
     "",

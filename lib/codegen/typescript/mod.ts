@@ -21,21 +21,12 @@ import { typeNames } from "./typescript_names.ts";
 /** The schema keys that are only documentation, if their value is a string. */
 const DESCRIPTIONS: ReadonlySet<string> = new Set(["doc", "title", "deprecated"]);
 
-/** The first line of the bundled runtime, which is the rest of the file. */
-const RUNTIME_START = "\nfunction runtimeCode(): string {\n";
-
-const DOC_COMMENT = /^ *\/\*\*[^]*?\*\/\n/gm;
-/** The characters that reorder text, and their escapes. */
-const REORDERING = /[\u202a-\u202e\u2066-\u2069]|\\u(?:202[a-e]|206[6-9])/g;
-
 /** The generator of TypeScript clients. */
 export const typescript: Language = {
   name: "typescript",
   aliases: ["ts"],
   extension: ".ts",
   lineComment: "//",
-  runtimeIn: (client) => client.slice(client.lastIndexOf(RUNTIME_START) + 1),
-  comparable: (text) => text.replace(DOC_COMMENT, withoutReordering),
   generate({ schema }, { warn }) {
     const printer = new TypePrinter(schema.types, "types", typeNames(schema, warn));
     return lines(
@@ -50,12 +41,6 @@ export const typescript: Language = {
     );
   },
 };
-
-/** Removes the characters that reorder text, which Cell 0.1.0 left in comments, and the blanks that then remain. */
-function withoutReordering(comment: string): string {
-  const rest = comment.replace(REORDERING, "").replace(/\s+/g, " ");
-  return /^[ /*]*$/.test(rest) ? "" : rest;
-}
 
 function formatAliases(schema: Schema): string[] {
   return numberFormats(schema).map((format) =>

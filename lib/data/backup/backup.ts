@@ -1,6 +1,6 @@
 import { DAY, HOUR, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
-import { CHANGE_FORMAT, FileTable } from "../changes/mod.ts";
+import { FileTable } from "../changes/mod.ts";
 import { beginBridge } from "./bridge.ts";
 import { FolderStorage } from "./folder_storage.ts";
 import { Job } from "./job.ts";
@@ -32,8 +32,6 @@ export interface BackupSource extends Author {
   /** Aborts when the folder must no longer be read. Changes that were already read can still be stored. */
   readonly ended: AbortSignal;
   keepMs(): number;
-  /** The format of changes that all nodes that may have to restore the data understand. @default the newest */
-  format?(): number;
   /** Whether old generations may be deleted. False while a command may be reading an old state. */
   mayPrune(): boolean;
   /** The generated secrets to store beside the data. It is called every second. @default none */
@@ -64,7 +62,6 @@ export class Backup implements Disposable {
   #clockOffsetMs = 0;
   #keepMs = 0;
   #storedSecrets: Secrets | undefined;
-  #format: number | undefined;
   #damage: { readonly message: string; isRepaired: boolean; readonly untilMs: number } | undefined;
   readonly #closed = new AbortController();
   #progress: Progress = {};
@@ -199,7 +196,6 @@ export class Backup implements Disposable {
     const basis = this.#basis;
     if (writer === undefined || writer.isBridge || basis === undefined) return true;
     if (this.#isDamaged || this.#jobs.snapshot.error !== undefined) return true;
-    if (this.#format !== this.source.format?.()) return true;
     if (writer.markedBytes === 0) return false;
     if (Math.abs(Date.now() - performance.now() - this.#clockOffsetMs) > CLOCK_STEP_MS) return true;
     // A batch that is still being read does not count, because a snapshot beside it would double its time.
@@ -207,16 +203,11 @@ export class Backup implements Disposable {
     return needsFullSnapshot({ ...basis, addedBytes }, writer.markedMs, this.source.keepMs());
   }
 
-  /** Whether this owner may build on the tables in the backup, which have the newest format. */
-  get #mayResume(): boolean {
-    return !this.#isDamaged && (this.source.format?.() ?? CHANGE_FORMAT) === CHANGE_FORMAT;
-  }
-
   /** Lets a backup without a writer go on before its next snapshot. After a failure, it waits for that snapshot. */
   async #beginBridge(): Promise<void> {
     const isWanted = (): boolean =>
       this.#writer === undefined && !this.#hasBridged && !this.#closed.signal.aborted && !this.source.ended.aborted;
-    const bridge = isWanted() && this.#mayResume ? await beginBridge(this.repository, this.source) : undefined;
+    const bridge = isWanted() && !this.#isDamaged ? await beginBridge(this.repository, this.source) : undefined;
     if (bridge === undefined || !isWanted()) return;
     this.#hasBridged = true;
     this.#writer = new SegmentWriter(this.repository, this.source.capture.reader(bridge.table), bridge.start);
@@ -237,10 +228,9 @@ export class Backup implements Disposable {
     const signal = AbortSignal.any([this.#closed.signal, source.ended]);
     signal.throwIfAborted();
     using unused = new DisposableStack();
-    const format = source.format?.();
-    const mayExtend = (this.#writer === undefined || this.#writer.isBridge) && this.#mayResume;
+    const mayExtend = (this.#writer === undefined || this.#writer.isBridge) && !this.#isDamaged;
     const { id, timeMs, basis, lacking, reader } = await writeSnapshot(repository, source, {
-      openReader: (table = new FileTable(format)) => unused.use(source.capture.reader(table)),
+      openReader: (table = new FileTable()) => unused.use(source.capture.reader(table)),
       reusesChunks: !this.#isDamaged,
       mayExtend: (basis) => mayExtend && !isSmall(basis) && !needsFullSnapshot(basis, startMs, source.keepMs()),
       signal,
@@ -258,7 +248,6 @@ export class Backup implements Disposable {
     this.#writer = new SegmentWriter(repository, reader, start);
     this.#basis = basis;
     this.#hasBridged = false;
-    this.#format = format;
     if (damage !== undefined) damage.isRepaired = true;
     if (isFirst || this.storedAtMs === undefined || trial.error !== undefined) {
       trial.error = undefined;

@@ -46,7 +46,7 @@ export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts
 export { Job } from "./job.ts";
 export { type LackingFiles, lackingFilesOf, lackingText } from "./lacking_files.ts";
 export { readBackup } from "./read_backup.ts";
-export { convertFrames, readSourceFolder } from "./read_source_folder.ts";
+export { readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { FolderStorage } from "./folder_storage.ts";
 export { type Author, ignoreDamage, Repository, storageAt } from "./repository.ts";

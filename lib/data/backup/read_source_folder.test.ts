@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { changeAfterEachRead } from "../capture/testing/busy_mapping.ts";
 import { SqlProcess } from "../capture/testing/sql_process.ts";
-import { FIRST_FORMAT, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
-import { convertFrames, readSourceFolder, replayFrames } from "./mod.ts";
+import { PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { readSourceFolder, replayFrames } from "./mod.ts";
 
 let root: string;
 eachInFolder((folder) => root = folder);
@@ -35,18 +35,6 @@ for (const mode of ["wal", "delete"]) {
     },
   );
 }
-
-test.skipIf(process.platform !== "linux")(
-  "with Cell 0.2.0, a name that is not UTF-8 fails a push but no pull",
-  async () => {
-    const source = mkdtempSync(join(root, "a"));
-    const target = mkdtempSync(join(root, "b"));
-    for (const name of ["tea", "café"]) writeFileSync(Buffer.from(join(source, name), "latin1"), "");
-    await expect(replayFrames(readSourceFolder(source, FIRST_FORMAT))).rejects.toThrow("not UTF-8");
-    await replayFrames(convertFrames(readSourceFolder(source), FIRST_FORMAT, join(root, "draft"), undefined), target);
-    expect(readdirSync(target)).toEqual(["tea"]);
-  },
-);
 
 test.skipIf(process.platform !== "linux")("a push refuses a mapped file that changes after each read", async () => {
   const source = mkdtempSync(join(root, "a"));

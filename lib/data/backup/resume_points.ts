@@ -25,9 +25,8 @@ export interface ResumePoint {
   readonly segments: readonly string[];
 }
 
-/** Encodes the present state of a table. Returns undefined for an older format, which leaves out names and attributes. */
-export function encodePoint(table: FileTable): EncodedPoint | undefined {
-  if (table.format !== CHANGE_FORMAT) return undefined;
+/** Encodes the present state of a table. */
+export function encodePoint(table: FileTable): EncodedPoint {
   return { table: Buffer.concat(table.encode()), checksum: table.checksum };
 }
 

@@ -160,9 +160,9 @@ export class SegmentWriter implements Disposable {
   }
 
   /** Call it only between batches, when the reader's table is a state of the folder. */
-  #takePoint(): EncodedPoint | undefined {
+  #takePoint(): EncodedPoint {
     const point = encodePoint(this.reader.table);
-    this.#nextPointAtBytes = this.#bytes + Math.max(POINT_AFTER.bytes, POINT_AFTER.tables * (point?.table.length ?? 0));
+    this.#nextPointAtBytes = this.#bytes + Math.max(POINT_AFTER.bytes, POINT_AFTER.tables * point.table.length);
     return point;
   }
 

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { ftruncateSync, readFileSync, statSync, truncateSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { KIB, MIB } from "../../base/mod.ts";
-import { copyWithHoles, FileTable, FIRST_FORMAT, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { copyWithHoles, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
@@ -55,9 +55,9 @@ test("a hole replaces a file of which the copy's table knows nothing", async () 
   expectSame(folder, copy);
 });
 
-test("copies of both formats follow any series of writes, zeros and truncations", async () => {
+test("a copy follows any series of writes, zeros and truncations", async () => {
   using folder = new CapturedFolder();
-  const copies = [folder.newCopy(), folder.newCopy(new FileTable(FIRST_FORMAT))];
+  const copy = folder.newCopy();
   let seed = 7;
   const below = (end: number): number => (seed = seed * 48271 % 0x7fffffff) % end;
   const position = (): number => below(12) * PLAIN_BLOCK_BYTES + below(2) * below(PLAIN_BLOCK_BYTES);
@@ -70,12 +70,10 @@ test("copies of both formats follow any series of writes, zeros and truncations"
       else writeSync(fd, bytes, 0, bytes.length, position());
     }
     folder.closeFiles();
-    for (const copy of copies) {
-      await copy.pull();
-      expectSame(folder, copy);
-    }
+    await copy.pull();
+    expectSame(folder, copy);
   }
-  await folder.expectEqual(...copies);
+  await folder.expectEqual(copy);
 });
 
 test("a duplicate of a file keeps its holes", async () => {

@@ -2,7 +2,6 @@ import {
   type Change,
   type FileEntry,
   type FileTable,
-  FIRST_FORMAT,
   hashZeros,
   isZeros,
   UNKNOWN_HASH,
@@ -16,7 +15,7 @@ type Write = Extract<Change, { kind: "write" }>;
  *
  * Before the first such block, the copy's file is cut off there and extended again. Its rest is then zeros, whatever it
  * had before. So a block of zeros needs only its hash, which a "patch" of one byte carries. A change of a new kind would
- * be smaller, but Cell 0.3.0 could neither follow such an owner nor restore its backup.
+ * be smaller, but Cell 0.4.0 could neither follow such an owner nor restore its backup.
  */
 export class BlankBlocks {
   /** The file that was cut off last. Its blocks from `first` on are zeros, except those that have got a hash since. */
@@ -27,7 +26,7 @@ export class BlankBlocks {
   /** Yields changes with the effect of `change`. It must get all changes, and the table must have each before the next. */
   *reduce(change: Change): Generator<Change, void, void> {
     if (!this.#keepsCut(change)) this.#cut = undefined;
-    if (change.kind === "write" && this.table.format > FIRST_FORMAT) yield* this.#reduceWrite(change);
+    if (change.kind === "write") yield* this.#reduceWrite(change);
     else yield change;
   }
 

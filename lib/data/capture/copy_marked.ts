@@ -1,6 +1,6 @@
 import { fstatSync } from "node:fs";
 import { awaitRunningWrite } from "../../host/sys/file_events/mod.ts";
-import { type FileEntry, FIRST_FORMAT, UNKNOWN_HASH } from "../changes/mod.ts";
+import { type FileEntry } from "../changes/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import type { MarkedImage } from "./marked_image.ts";
 import type { Steps } from "./steps.ts";
@@ -35,7 +35,7 @@ export function* copyMarked(file: TrackedFile, image: MarkedImage, queue: Change
     const zeros = image.zeroBlock(index);
     const bytes = zeros ?? image.readBlock(index);
     const write = { kind: "write", path, offset: index * image.blockBytes, bytes } as const;
-    const theirs = queue.table.format === FIRST_FORMAT ? UNKNOWN_HASH : entry()!.hashes[index]!;
+    const theirs = entry()!.hashes[index]!;
     const changes = zeros ? [write] : context.writeLogs.patches.reduce(write, image.hashes[index]!, theirs);
     for (const change of changes) queue.push(change);
     yield;

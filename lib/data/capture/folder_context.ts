@@ -6,8 +6,6 @@ import type { WriteLogs } from "./write_logs.ts";
 
 /** Receives the paths that may have changed. */
 export interface PathListener {
-  /** The paths that this listener cannot copy, although others can, with the reasons. */
-  readonly unsupported?: ReadonlyMap<string, string>;
   onChange(path: string): void;
   /** Called when a path was added to its folder or removed from it. */
   onNameChange?(path: string): void;

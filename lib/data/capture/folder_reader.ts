@@ -86,10 +86,6 @@ export class FolderReader implements ChangeReader, PathListener {
     tracked.listeners.add(this);
   }
 
-  get unsupported(): ReadonlyMap<string, string> {
-    return this.#copier.unsupported;
-  }
-
   async *read(onProgress?: () => void): AsyncGenerator<readonly Change[], void, void> {
     this.#expect("idle");
     this.#state = "reading";
@@ -120,7 +116,6 @@ export class FolderReader implements ChangeReader, PathListener {
     else this.#changed.delete(path);
     const file = this.tracked.files.get(path);
     const parent = parentOf(path);
-    if (file === undefined) this.#copier.unsupported.delete(path);
     // Even a temporary file changes its folder's time. A database's logs do not count, since reading creates them too.
     if (!file?.isDatabase && this.table.entries.has(parent)) this.#queue.changedFolders.add(parent);
   }
@@ -172,7 +167,6 @@ export class FolderReader implements ChangeReader, PathListener {
     this.#late = undefined;
     yield* this.#tree.finish();
     this.#omitUnprotected();
-    for (const [path, reason] of this.unsupported) this.#omitted.set(path, reason);
     this.lacking = Array.from(this.#omitted, ([path, reason]) => ({ path: path.toWellFormed(), reason }));
     if (this.lacking.length > 0) tracked.incompleteBatches++;
     tracked.folder.assertPresent();
@@ -315,7 +309,6 @@ export class FolderReader implements ChangeReader, PathListener {
   *#copy(path: string): Steps {
     // A program has a link for each packed file. The first reader to examine one stops tracking it, and the others skip it.
     if (this.tracked.files.has(path) || this.table.entries.has(path)) yield* this.#tree.copy(path);
-    else this.#copier.unsupported.delete(path);
     const file = this.tracked.files.get(path);
     if (this.#isOverwritten(path)) this.#overwritten.add(path);
     const reason = file && this.tracked.problemOf(file);

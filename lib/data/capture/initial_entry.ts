@@ -1,5 +1,5 @@
 import type { BigIntStats } from "node:fs";
-import { attributesOf, type FileTable, FIRST_FORMAT, identityOf, type TableEntry } from "../changes/mod.ts";
+import { attributesOf, type FileTable, identityOf, type TableEntry } from "../changes/mod.ts";
 import { stampOf } from "./file_stamp.ts";
 import type { InitialEntry, TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
@@ -20,11 +20,11 @@ export function adoptKnown(
   return isAsKnown ? { entry, identity: identityOf(found) } : undefined;
 }
 
-/** Whether a copy has this entry, as far as its format can describe it. */
-export function hasEntry({ entries, format, hardLinks }: FileTable, ours: TableEntry): boolean {
+/** Whether a copy has this entry. */
+export function hasEntry({ entries, hardLinks }: FileTable, ours: TableEntry): boolean {
   const theirs = entries.get(ours.path);
   if (theirs?.kind !== ours.kind || hardLinks.namesOf(ours.path).size > 0) return false;
-  if (format > FIRST_FORMAT && !areEqual(ours.attributes, theirs.attributes)) return false;
+  if (!areEqual(ours.attributes, theirs.attributes)) return false;
   if (ours.kind !== "file" || theirs.kind !== "file") return true;
   return ours.size === theirs.size && ours.sum === theirs.sum && ours.mode === theirs.mode;
 }

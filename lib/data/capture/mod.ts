@@ -44,7 +44,6 @@ export type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./c
 export { HEADER } from "./database_file.ts";
 export { foldLogs } from "./fold_logs.ts";
 export { openCapture } from "./open_capture.ts";
-export { NOT_UTF8 } from "./path_copier.ts";
 export { PreparedCapture } from "./prepared_capture.ts";
 export { QUIET_FILE } from "./quiet_files.ts";
 export { readUnwatched, unreadable } from "./read_unwatched.ts";

@@ -83,8 +83,8 @@ export class FolderCapture implements Capture, PathListener {
   }
 
   get unprotected(): readonly UnprotectedFile[] {
-    const { unprotected, listeners, vanishedLinks } = this.tracked;
-    const reasons = new Map(listeners.values().flatMap(({ unsupported }) => unsupported ?? []));
+    const { unprotected, vanishedLinks } = this.tracked;
+    const reasons = new Map<string, string>();
     if (vanishedLinks.isOverdue) reasons.set(".", BEING_SEARCHED);
     for (const { path, reason } of unprotected) reasons.set(path, reason);
     return Array.from(reasons, ([path, reason]) => ({ path: path.toWellFormed(), reason }));

@@ -1,14 +1,7 @@
 import { fstatSync, readlinkSync } from "node:fs";
 import { CellError, errorCode, MIB, SECOND, tolerating } from "../../base/mod.ts";
 import { decodeName } from "../../host/sys/file_events/mod.ts";
-import {
-  type Change,
-  FIRST_FORMAT,
-  isCellFile,
-  isInnerPath,
-  PLAIN_BLOCK_BYTES,
-  type TableEntry,
-} from "../changes/mod.ts";
+import { type Change, isCellFile, isInnerPath, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { copyMarked } from "./copy_marked.ts";
@@ -34,13 +27,8 @@ const PASSES_MAX = 1000;
  */
 const DELETION_PAUSE_MS = 50;
 
-/** The reason for a path that the first format of changes cannot express. */
-export const NOT_UTF8 = "its name or target is not UTF-8, which Cell 0.2.0 cannot copy";
-
 /** Computes, one path at a time, the changes that make a copy equal to the service's data folder. */
 export class PathCopier {
-  /** The paths that the copy's format cannot express, with the reasons. */
-  readonly unsupported = new Map<string, string>();
   /** The open files whose growth was copied, and which the reader has to verify before its batch ends. */
   readonly unverified = new Map<string, GrowingFile>();
   /**
@@ -58,7 +46,6 @@ export class PathCopier {
    * version was replaced. If the program replaces the file meanwhile, `onReplaced` returns the path to go on with.
    */
   *copy(path: string, onReplaced: () => string = () => path): Steps {
-    this.unsupported.delete(path);
     let hadFile = this.#entry(path) !== undefined;
     while (isInnerPath(path) && !(yield* this.#attempt(path))) {
       yield;
@@ -104,7 +91,6 @@ export class PathCopier {
     const entry = this.#entry(path);
     const file = tracked.files.get(path);
     if (tracked.watch.filter.ignores(path, found?.isDirectory() ?? entry?.kind === "folder")) return;
-    if (found !== undefined && !this.#supports(path, path)) return;
     if (found?.isFile() && !this.#isSideFile(path)) {
       // The file's folder may be new, and not watched yet.
       if (file === undefined) yield* tracked.catchUp();
@@ -119,19 +105,11 @@ export class PathCopier {
       );
       if (bytes === undefined) throw new FileReplaced();
       const target = decodeName(bytes);
-      if (!this.#supports(path, target)) return;
       if (entry?.kind !== "link" || entry.target !== target) this.#replace({ kind: "link", path, target });
     } else {
       if (file !== undefined) tracked.forget(file);
       if (entry !== undefined) yield* this.#remove(entry);
     }
-  }
-
-  /** Whether the copy's format can express a path's name or target. If not, it records the reason. */
-  #supports(path: string, text: string): boolean {
-    if (this.queue.table.format > FIRST_FORMAT || text.isWellFormed()) return true;
-    this.unsupported.set(path, NOT_UTF8);
-    return false;
   }
 
   *#remove(entry: TableEntry): Steps {

@@ -1,6 +1,6 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
-import { CHANGE_FORMAT, FileTable, scanFolder } from "../changes/mod.ts";
+import { FileTable, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { PreparedCapture } from "./prepared_capture.ts";
@@ -19,8 +19,8 @@ describe.if(process.platform === "linux").each(["before", "after"])("just %s a t
   test.each(Object.keys(CHANGES))("%s reaches a copy, and no unchanged file is opened", async (name) => {
     using former = new CapturedFolder();
     for (const path of PATHS) former.write(path);
-    const next = former.newCopy(new FileTable(CHANGE_FORMAT));
-    const other = former.newCopy(new FileTable(CHANGE_FORMAT));
+    const next = former.newCopy(new FileTable());
+    const other = former.newCopy(new FileTable());
     for (const copy of [next, other]) await copy.pull();
     using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => [] });
     await prepared.list();

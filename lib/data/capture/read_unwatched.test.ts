@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { CHANGE_FORMAT, FileTable, FIRST_FORMAT, FolderWriter, WRITE_BYTES_MAX } from "../changes/mod.ts";
+import { FileTable, FolderWriter, WRITE_BYTES_MAX } from "../changes/mod.ts";
 import { openCapture } from "./open_capture.ts";
 import { readUnwatched } from "./read_unwatched.ts";
 
@@ -26,7 +26,7 @@ test.each(["wal", "delete"])(
     const contents = (): Buffer[] => readdirSync(source).map((name) => readFileSync(join(source, name)));
     const before = contents();
     using writer = new FolderWriter(target);
-    for await (const change of readUnwatched(source, CHANGE_FORMAT)) await writer.apply(change);
+    for await (const change of readUnwatched(source)) await writer.apply(change);
     writer.endBatch();
     expect(contents()).toEqual(before);
     expect(readdirSync(target)).toEqual(["a.db"]);
@@ -35,9 +35,9 @@ test.each(["wal", "delete"])(
   },
 );
 
-test.skipIf(process.platform !== "linux").each([FIRST_FORMAT, CHANGE_FORMAT])(
-  "format %d has the entries of a capture",
-  async (format) => {
+test.skipIf(process.platform !== "linux")(
+  "a folder that is read once has the entries of a capture",
+  async () => {
     for (const name of ["inner", "__pycache__", "tagged"]) {
       mkdirSync(join(source, name));
       writeFileSync(join(source, name, "long"), Buffer.alloc(WRITE_BYTES_MAX + 1, name), { mode: 0o440 });
@@ -48,11 +48,11 @@ test.skipIf(process.platform !== "linux").each([FIRST_FORMAT, CHANGE_FORMAT])(
     symlinkSync("inner", join(source, "soft"));
     using capture = openCapture(source, { exclude: () => [], onChange: () => {} });
     await capture.onProgramEnd();
-    using reader = capture.reader(new FileTable(format));
+    using reader = capture.reader(new FileTable());
     await Array.fromAsync(reader.read());
 
-    const table = new FileTable(format);
-    for await (const change of readUnwatched(source, format)) table.apply(change);
+    const table = new FileTable();
+    for await (const change of readUnwatched(source)) table.apply(change);
     expect([table.checksum, table.digests]).toEqual([reader.table.checksum, reader.table.digests]);
     expect(table.hardLinks.namesOf("hard")).toEqual(reader.table.hardLinks.namesOf("hard"));
   },
@@ -62,7 +62,7 @@ test("a pipe in the place of a database's log is left out", async () => {
   using database = new Database(join(source, "a.db"));
   database.run("PRAGMA synchronous=off; CREATE TABLE t (n)");
   expect(Bun.spawnSync(["mkfifo", join(source, "a.db-wal")]).success).toBe(true);
-  const changes = await Array.fromAsync(readUnwatched(source, CHANGE_FORMAT));
+  const changes = await Array.fromAsync(readUnwatched(source));
   expect(new Set(changes.map(({ path }) => path))).toEqual(new Set(["a.db"]));
 });
 
@@ -76,8 +76,8 @@ test.skipIf(process.platform !== "linux")("a file is read once another program h
   const command = [process.execPath, "-e", program, join(source, "a")];
   await using holder = Bun.spawn(command, { cwd: import.meta.dir, stdin: "pipe" });
   expect(new TextDecoder().decode((await holder.stdout.getReader().read()).value)).toBe("true");
-  const changes = await Array.fromAsync(readUnwatched(source, FIRST_FORMAT));
-  expect(changes).toMatchObject([{ kind: "file" }, { bytes: Buffer.from("text") }]);
+  const changes = await Array.fromAsync(readUnwatched(source));
+  expect(changes).toMatchObject([{ kind: "file" }, { bytes: Buffer.from("text") }, { kind: "attributes" }]);
 });
 
 test("a file that becomes a pipe just before it is opened fails the push at once", async () => {
@@ -89,5 +89,5 @@ test("a file that becomes a pipe just before it is opened fails the push at once
     if (opened === path) fs.renameSync(join(target, "pipe"), path);
     return openSync(opened, flags, mode);
   });
-  await expect(Array.fromAsync(readUnwatched(source, FIRST_FORMAT))).rejects.toThrow("deleted meanwhile");
+  await expect(Array.fromAsync(readUnwatched(source))).rejects.toThrow("deleted meanwhile");
 });

@@ -22,7 +22,6 @@ import {
   attributesOf,
   blockBytesOf,
   type Change,
-  FIRST_FORMAT,
   identityOf,
   isCellFile,
   linkTarget,
@@ -35,13 +34,12 @@ import { databaseOf, PathFilter } from "../watch/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
 import { openLog, writePages } from "./fold_logs.ts";
-import { NOT_UTF8 } from "./path_copier.ts";
 import { runSteps } from "./steps.ts";
 
 const CLONE_MS_MAX = 10 * SECOND;
 
 /** Yields the changes that fill an empty folder with the same entries as a capture would. Throws rather than skip a file. */
-export async function* readUnwatched(folder: string, format: number): AsyncGenerator<Change, void, void> {
+export async function* readUnwatched(folder: string): AsyncGenerator<Change, void, void> {
   const filter = new PathFilter([]);
   const firstNames = new Map<string, string>();
   async function* readBelow(parent: string): AsyncGenerator<Change, void, void> {
@@ -51,7 +49,7 @@ export async function* readUnwatched(folder: string, format: number): AsyncGener
       const absolute = joinPath(folder, path);
       const found = statusOf(absolute);
       if (found === undefined || filter.ignores(path, found.isDirectory())) continue;
-      if (!path.isWellFormed()) throw unreadable(absolute, NOT_UTF8);
+      if (!path.isWellFormed()) throw unreadable(absolute, "its name is not UTF-8");
       if (found.isDirectory()) {
         yield { kind: "folder", path };
         yield* readBelow(path);
@@ -61,9 +59,9 @@ export async function* readUnwatched(folder: string, format: number): AsyncGener
         const from = firstNames.get(identityOf(found));
         if (from === undefined) yield* readFile(absolute, path, found);
         else yield { kind: "hardlink", path, from };
-        if (found.nlink > 1 && format > FIRST_FORMAT) firstNames.set(identityOf(found), from ?? path);
+        if (found.nlink > 1) firstNames.set(identityOf(found), from ?? path);
       } else continue;
-      if (format > FIRST_FORMAT) yield { kind: "attributes", path, attributes: attributesOf(found) };
+      yield { kind: "attributes", path, attributes: attributesOf(found) };
     }
   }
   yield* readBelow("");

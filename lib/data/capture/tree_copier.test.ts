@@ -3,7 +3,8 @@ import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { MIB } from "../../base/mod.ts";
 import { FullDisk } from "../../package/testing/full_disk.ts";
-import { FileTable, FIRST_FORMAT, scanFolder } from "../changes/mod.ts";
+import { hasUtf8Names } from "../changes/change.ts";
+import { FileTable, scanFolder } from "../changes/mod.ts";
 import { describeTree, writeSampleTree } from "../changes/testing/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
@@ -136,18 +137,12 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     expect(fs.statSync(`${copy.path}/a.db`).nlink).toBe(2);
   });
 
-  test("a copy of the first format gets only its kinds, and the names that it lacks are unprotected", async () => {
+  test("a table matches the checksum of a backup of format 1, which lacks the names that are not UTF-8", async () => {
     using folder = new CapturedFolder();
     writeSampleTree(folder.at("tree"));
-    const reader = folder.capture.reader(new FileTable(FIRST_FORMAT));
-    const kinds = new Set((await Array.fromAsync(reader.read())).flat().map(({ kind }) => kind));
-    expect(kinds).toEqual(new Set(["folder", "file", "write"] as const));
     const whole = await scanFolder(folder.path);
-    expect(FileTable.decode(whole.encode(FIRST_FORMAT), FIRST_FORMAT).checksum).toBe(reader.table.checksum);
-    expect(whole.matches(reader.table.checksum)).toBe(true);
-    expect(folder.capture.unprotected.map(({ path }) => path)).toContainValues(["tree/caf\ufffd", "tree/latest"]);
-    reader[Symbol.dispose]();
-    expect(folder.capture.unprotected).toEqual([]);
+    const { checksum } = whole.clone(hasUtf8Names);
+    expect([checksum === whole.checksum, whole.matches(checksum)]).toEqual([false, true]);
   });
 
   test("a write through a new link is not undone when the first name is compared again", async () => {
@@ -163,21 +158,17 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     await expectBatch(folder, copy, 0);
   });
 
-  test("a follower keeps an excluded disk, and one of the first format keeps its own excluded files", async () => {
+  test("a follower keeps an excluded disk", async () => {
     using folder = new CapturedFolder();
     using other = new CapturedFolder();
     using disk = FullDisk.at(other.at("tmp/usb"), MIB);
     for (const path of ["tmp/a", "tmp/usb/b"]) other.write(path);
     folder.exclude = ["tmp/"];
     const table = await scanFolder(other.path);
-    const pathsAfter = async (format: number): Promise<string[]> => {
-      const copy = new TestCopy(other.path, folder.capture.reader(FileTable.decode(table.encode(format), format)));
-      await copy.pull();
-      return copy.paths;
-    };
-    expect(await pathsAfter(FIRST_FORMAT)).toContain("tmp/a");
+    const copy = new TestCopy(other.path, folder.capture.reader(FileTable.decode(table.encode())));
+    await copy.pull();
     // Only root can mount a disk.
-    expect(await pathsAfter(table.format)).toEqual(disk === undefined ? [] : ["tmp", "tmp/usb", "tmp/usb/b"]);
+    expect(copy.paths).toEqual(disk === undefined ? [] : ["tmp", "tmp/usb", "tmp/usb/b"]);
   });
 
   test("the contents of a folder leave the copy when it is tagged as a cache", async () => {

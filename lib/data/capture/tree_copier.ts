@@ -3,24 +3,20 @@ import { CellError, tolerating } from "../../base/mod.ts";
 import {
   attributesOf,
   type FileEntry,
-  FIRST_FORMAT,
   identityOf,
   isInnerPath,
   PLAIN_BLOCK_BYTES,
   type TableEntry,
   touchesForeignFolder,
 } from "../changes/mod.ts";
-import { isNeverCopied, type PathFilter } from "../watch/mod.ts";
+import { isNeverCopied } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { findRenames, hasSameFile, type PathState, type Renaming } from "./find_renames.ts";
 import type { PathCopier } from "./path_copier.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
-/**
- * Adds renames, hard links and attributes to the contents that a `PathCopier` copies, and removes excluded paths. A copy
- * of the first format gets only the contents and the removals.
- */
+/** Adds renames, hard links and attributes to the contents that a `PathCopier` copies, and removes excluded paths. */
 export class TreeCopier {
   /** For each file of the copy that has been compared, the identity of the file from which it has its contents. */
   readonly #identities = new Map<string, string>();
@@ -29,7 +25,6 @@ export class TreeCopier {
    * commits, and stay separate files in the copy until the program has ended.
    */
   readonly #separateDatabases = new Set<string>();
-  readonly #firstFilter: PathFilter;
 
   /** `newNameOf` returns the path to which a file was renamed while it was being copied. */
   constructor(
@@ -37,13 +32,11 @@ export class TreeCopier {
     private readonly queue: ChangeQueue,
     private readonly contents: PathCopier,
     private readonly newNameOf: (path: string) => string | undefined,
-  ) {
-    this.#firstFilter = tracked.watch.filter;
-  }
+  ) {}
 
   /** Renames the copy's files that have moved from one of these paths to another. Each path must be copied afterwards. */
   *copyRenames(paths: readonly string[]): Steps {
-    if (this.#isFirstFormat || paths.length < 2) return;
+    if (paths.length < 2) return;
     const states: PathState[] = [];
     for (const path of paths) if (this.#file(path) !== undefined) yield void states.push(this.#stateOf(path));
     if (states.every(hasSameFile)) return;
@@ -59,7 +52,6 @@ export class TreeCopier {
   /** Queues the changes that bring one path up to date. Throws like `PathCopier.copy`. */
   *copy(path: string): Steps {
     this.#removeExcluded(path);
-    if (this.#isFirstFormat) return yield* this.contents.copy(path);
     let found = this.#status(path);
     if (found?.isFile() && found.nlink > 1 && this.#comparedLink(path, found) === undefined) {
       // The copy may have the contents under a name that has had no event, and so has not been compared.
@@ -73,7 +65,6 @@ export class TreeCopier {
   /** Queues the last changes of a batch, which include the attributes of its folders. */
   *finish(): Steps {
     const { tracked, queue: { changedFolders } } = this;
-    if (this.#isFirstFormat) return changedFolders.clear();
     for (const path of tracked.hasProgramEnded ? this.#separateDatabases : []) {
       this.#separateDatabases.delete(path);
       yield* this.copy(path);
@@ -84,10 +75,6 @@ export class TreeCopier {
       const found = entry?.kind === "folder" ? this.#status(path) : undefined;
       if (found?.isDirectory()) yield void this.#copyAttributes(entry!, found);
     }
-  }
-
-  get #isFirstFormat(): boolean {
-    return this.queue.table.format === FIRST_FORMAT;
   }
 
   *#copyEntry(path: string, found: BigIntStats | undefined): Steps {
@@ -220,9 +207,9 @@ export class TreeCopier {
       if (filter.isTagged(path)) { for (const child of this.queue.table.childrenOf(path)) this.#removeExcluded(child); }
       return;
     }
-    // A former owner with Cell 0.2.0 has not set its excluded files aside, so it loses only those that were copied to it.
-    const isItsOwn = this.#isFirstFormat ? this.#firstFilter.ignores(path, isFolder) : isNeverCopied(path, isFolder);
-    if (!isItsOwn && !touchesForeignFolder(this.queue.table, path)) this.queue.push({ kind: "remove", path });
+    if (!isNeverCopied(path, isFolder) && !touchesForeignFolder(this.queue.table, path)) {
+      this.queue.push({ kind: "remove", path });
+    }
   }
 
   #stateOf(path: string): PathState {

@@ -1,9 +1,10 @@
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
 import { decodeName, nameBytes } from "../../host/sys/file_events/mod.ts";
 
-/** The format of Cell 0.2.0. It lacks "attributes", "rename", "hardlink" and "patch", and its names must be UTF-8. */
-export const FIRST_FORMAT = 1;
-/** The newest format of changes. Each format includes the earlier ones, so a decoder needs no number. */
+/**
+ * The format of changes. Format 1, which older backups have, lacks "attributes", "rename", "hardlink" and "patch". Each
+ * format includes the earlier ones, so a decoder needs no number.
+ */
 export const CHANGE_FORMAT = 2;
 /** The maximum length of `bytes` in one change. */
 export const WRITE_BYTES_MAX = 256 * KIB;

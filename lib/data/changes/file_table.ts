@@ -4,10 +4,8 @@ import { bucketOf, BUCKETS, digestOf } from "./bucket_digests.ts";
 import {
   type Attributes,
   type Change,
-  CHANGE_FORMAT,
   decodeChanges,
   encodeChanges,
-  FIRST_FORMAT,
   hasUtf8Names,
   parentOf,
   readAttributes,
@@ -90,12 +88,9 @@ export class FileTable {
   #nonUtf8Checksum = 0n;
   #blocks = 0;
 
-  /** `format` is the newest format of changes that the described copy understands. */
-  constructor(readonly format: number = CHANGE_FORMAT) {}
-
   /** Decodes the output of `encode`. Throws MalformedError. */
-  static decode(pieces: readonly Uint8Array[], format: number = CHANGE_FORMAT): FileTable {
-    const table = new FileTable(format);
+  static decode(pieces: readonly Uint8Array[]): FileTable {
+    const table = new FileTable();
     const reader = new ByteReader(Buffer.concat(pieces));
     while (reader.left > 0) {
       const [change] = decodeChanges(reader.block(8 * KIB, "an entry"));
@@ -103,7 +98,7 @@ export class FileTable {
         table.hardLinks.add(table.#file(change.path).path, table.#file(change.from).path);
         continue;
       }
-      const flags = format > FIRST_FORMAT ? reader.uint8("flags") : 0;
+      const flags = reader.uint8("flags");
       const attributes = flags & HAS_ATTRIBUTES ? readAttributes(reader) : undefined;
       if (change?.kind === "file") {
         const hashes = new BigUint64Array(new Uint8Array(reader.view(8 * blockCount(change), "hashes")).buffer);
@@ -136,7 +131,7 @@ export class FileTable {
     return this.#blocks;
   }
 
-  /** Whether the folder has this checksum. A checksum by Cell 0.2.0 leaves out the names that are not UTF-8. */
+  /** Whether the folder has this checksum. A checksum in a backup of format 1 leaves out the names that are not UTF-8. */
   matches(checksum: string | undefined): boolean {
     return checksum === this.checksum || checksum === (this.#checksum ^ this.#nonUtf8Checksum).toString(16);
   }
@@ -180,7 +175,7 @@ export class FileTable {
 
   /** Returns a table of the entries that `keeps` accepts. The two tables share each entry until one changes it. */
   clone(keeps?: (entry: TableEntry) => boolean): FileTable {
-    const table = new FileTable(this.format);
+    const table = new FileTable();
     table.#entries = new Map(this.#entries);
     table.#unshared = new Set();
     this.#unshared = new Set();
@@ -194,21 +189,19 @@ export class FileTable {
     return table;
   }
 
-  /** Encodes as much of the table as `format` can describe, in pieces of at most 256 KiB. `includes` must accept all hard links. */
-  encode(format: number = CHANGE_FORMAT, includes: (path: string) => boolean = () => true): Uint8Array[] {
+  /** Encodes the table in pieces of at most 256 KiB. `includes` must accept all hard links. */
+  encode(includes: (path: string) => boolean = () => true): Uint8Array[] {
     const writer = new ByteWriter();
     for (const entry of this.#entries.values()) {
-      if (!includes(entry.path) || (format === FIRST_FORMAT && !hasUtf8Names(entry))) continue;
+      if (!includes(entry.path)) continue;
       writer.block(encodeChanges([entry]));
-      if (format > FIRST_FORMAT) {
-        writer.uint8(
-          (entry.attributes ? HAS_ATTRIBUTES : 0) | (entry.kind === "folder" && entry.isForeign ? IS_FOREIGN : 0),
-        );
-        if (entry.attributes) writeAttributes(writer, entry.attributes);
-      }
+      writer.uint8(
+        (entry.attributes ? HAS_ATTRIBUTES : 0) | (entry.kind === "folder" && entry.isForeign ? IS_FOREIGN : 0),
+      );
+      if (entry.attributes) writeAttributes(writer, entry.attributes);
       if (entry.kind === "file") writer.raw(new Uint8Array(entry.hashes.buffer, 0, 8 * blockCount(entry)));
     }
-    for (const [path, from] of format > FIRST_FORMAT ? this.hardLinks.pairs() : []) {
+    for (const [path, from] of this.hardLinks.pairs()) {
       writer.block(encodeChanges([{ kind: "hardlink", path, from }]));
     }
     const bytes = writer.finish();

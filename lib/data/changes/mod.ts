@@ -5,9 +5,6 @@
  *
  * Only files are renamed. A renamed folder is a new folder, a rename of each file, and a removal.
  *
- * A copy's table names the *format* of changes that the copy understands, and a reader keeps to it. The checksum is the
- * same in all formats, so nodes of different versions can compare their copies.
- *
  * A path may have bytes that are not UTF-8, so it must pass through `systemPath` on its way to `node:fs`,
  * and never through `node:path`.
  *
@@ -21,7 +18,6 @@ export {
   CHANGE_FORMAT,
   decodeChanges,
   encodeChanges,
-  FIRST_FORMAT,
   isInnerPath,
   isWithin,
   parentOf,

@@ -3,7 +3,7 @@ import { orElse, periodicYield, succeeds, YIELD_INTERVAL_MS } from "../../base/m
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../package/mod.ts";
-import { type Attributes, CHANGE_FORMAT, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
+import { type Attributes, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
 import { attributesOf, identityOf, linkTarget, namesIn, openToRead, statusOf } from "./disk_entries.ts";
 import {
   blockBytesOf,
@@ -27,7 +27,7 @@ export function isCellFile(absolutePath: string | Buffer, isLink: boolean): bool
  * looked up in their folder's listing.
  */
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
-  const table = known?.format === CHANGE_FORMAT ? known.clone((entry) => isComplete(entry, known)) : new FileTable();
+  const table = known?.clone((entry) => isComplete(entry, known)) ?? new FileTable();
   const device = statSync(folder, { bigint: true }).dev;
   let unlisted = table.entries.size;
   const buffer = new Uint8Array(WRITE_BYTES_MAX);

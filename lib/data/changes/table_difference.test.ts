@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { Random } from "../../base/sim/mod.ts";
-import { CHANGE_FORMAT, parentOf } from "./change.ts";
+import { parentOf } from "./change.ts";
 import { FileTable, PLAIN_BLOCK_BYTES } from "./file_table.ts";
 import { decodeDifference, encodeDifference } from "./table_difference.ts";
 
@@ -38,7 +38,7 @@ function described({ entries, hardLinks, checksum, digests }: FileTable): unknow
 test("a table arrives whole by its difference, and its clones do not disturb it", () => {
   for (let seed = 1; seed <= 30; seed++) {
     const random = new Random(seed);
-    const common = changeAtRandom(new FileTable(CHANGE_FORMAT), random, 20);
+    const common = changeAtRandom(new FileTable(), random, 20);
     const untouched = common.clone();
     const before = described(common);
     const base = changeAtRandom(common.clone(), random, 4);
@@ -52,7 +52,7 @@ test("a table arrives whole by its difference, and its clones do not disturb it"
 });
 
 test("only the entries near a differing one are sent", () => {
-  const base = new FileTable(CHANGE_FORMAT);
+  const base = new FileTable();
   for (let index = 0; index < 300; index++) write(base, `${index}`, "text");
   const table = base.clone();
   write(table, "7", "other");
@@ -61,6 +61,6 @@ test("only the entries near a differing one are sent", () => {
 });
 
 test("digests and differences of a wrong size are refused", () => {
-  expect(() => encodeDifference(new FileTable(CHANGE_FORMAT), new Uint8Array(7))).toThrow("7 bytes");
-  expect(() => decodeDifference(new FileTable(CHANGE_FORMAT), [])).toThrow("buckets");
+  expect(() => encodeDifference(new FileTable(), new Uint8Array(7))).toThrow("7 bytes");
+  expect(() => decodeDifference(new FileTable(), [])).toThrow("buckets");
 });

@@ -5,7 +5,6 @@
  */
 import { MalformedError } from "../../base/mod.ts";
 import { bucketOf, BUCKETS } from "./bucket_digests.ts";
-import { CHANGE_FORMAT } from "./change.ts";
 import { FileTable } from "./file_table.ts";
 import { isForeignFolder } from "./foreign_folders.ts";
 
@@ -16,7 +15,7 @@ export function encodeDifference(table: FileTable, digests: Uint8Array): Uint8Ar
   const differs = Uint8Array.from(ours!, (digest, bucket) => Number(digest !== theirs![bucket]));
   const isSent = (path: string): boolean =>
     differs[bucketOf(path)] === 1 || table.hardLinks.namesOf(path).size > 0 || isForeignFolder(table, path);
-  return [differs, ...table.encode(CHANGE_FORMAT, isSent)];
+  return [differs, ...table.encode(isSent)];
 }
 
 /** Returns the table whose difference from `base` was encoded. Throws MalformedError. */

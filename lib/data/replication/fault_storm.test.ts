@@ -58,7 +58,6 @@ async function storm(seed: number, mistake?: typeof MISTAKES[number]): Promise<W
   const world = new World(seed, 2 + seed % 3, mistake);
   const { random } = world;
   if (random.withProbability(0.25)) world.settings.minCopies = 1;
-  world.node("bob").keepsOrder = seed % 4 !== 0;
   for (let round = 0; round < 25; round++) {
     await world.run(random.integer(0, random.pick([300, 3 * SECOND, 20 * SECOND])));
     const name = random.pick(Object.keys(FAULTS));

@@ -9,7 +9,6 @@ const FIRST_MESSAGE: MessageOrder = { number: 0, base: "" };
 
 /** The follower's side of replication: it accepts sessions and batches from the owner. */
 export class Follower implements CopyPeer {
-  readonly keepsOrder = true;
   /** Whether the owner has said in this session that the copy is in sync. */
   #isInSync = false;
   #header: SessionHeader | undefined;
@@ -93,7 +92,7 @@ export class Follower implements CopyPeer {
     });
   }
 
-  async send(message: CopyMessage, { number, base }: MessageOrder = this.#next): Promise<void> {
+  async send(message: CopyMessage, { number, base }: MessageOrder): Promise<void> {
     const { clock } = this.ports;
     const untilMs = clock.steadyMs() + SYNC_MS_MAX;
     // A message can overtake an earlier one that took another connection.

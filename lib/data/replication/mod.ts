@@ -8,7 +8,7 @@
  * synced its batch.
  *
  * **Several pieces and batches are in flight** (`pipeline.ts`). They are numbered, and a follower stores none after a
- * missing or failed one. A follower of Cell 0.2.0 checks no numbers, so it gets one message at a time.
+ * missing or failed one.
  *
  * **The set changes by compare-and-swap** (`owner_record.ts`). Writes wait for a new copy even before the owner adds
  * it, and for a lost copy until the owner has removed it. While the outcome of a swap is unknown, writes wait for the

@@ -12,7 +12,6 @@ const settled = (): Promise<unknown> => new Promise<void>((resolve) => setImmedi
 /** Sends pieces over a simulated line with a round trip of 30 ms. */
 async function copy(
   megabits: number,
-  keepsOrder: boolean,
 ): Promise<{ share: number; queueMs: number; peakBytes: number }> {
   const timeline = new Timeline();
   const bytesPerMs = megabits * 1e6 / 8 / SECOND;
@@ -26,7 +25,7 @@ async function copy(
     freeAtMs = Math.max(freeAtMs, timeline.now) + PIECE_BYTES / bytesPerMs;
     return new Promise((resolve) => timeline.after(freeAtMs + 30 - timeline.now, resolve));
   };
-  const pipeline = new Pipeline({ send, keepsOrder }, { steadyMs: () => timeline.now }, new Notifier());
+  const pipeline = new Pipeline({ send }, { steadyMs: () => timeline.now }, new Notifier());
   const sendAll = async (): Promise<void> => {
     while (pipeline.sent < BYTES / PIECE_BYTES) {
       await pipeline.room();
@@ -39,19 +38,18 @@ async function copy(
 }
 
 test.each([2, 20, 100])("pieces fill a line of %d Mbit/s, and keep its queue short", async (megabits) => {
-  const { share, queueMs } = await copy(megabits, true);
+  const { share, queueMs } = await copy(megabits);
   expect(share).toBeGreaterThan(0.95);
   expect(queueMs).toBeLessThan(SECOND / 2);
 });
 
-test("the window is bounded, and is one piece for a follower that keeps no order", async () => {
-  expect((await copy(10_000, true)).peakBytes).toBe(WINDOW_BYTES_MAX);
-  expect((await copy(10_000, false)).peakBytes).toBe(PIECE_BYTES);
+test("the window is bounded", async () => {
+  expect((await copy(10_000)).peakBytes).toBe(WINDOW_BYTES_MAX);
 });
 
 test("batches are durable in order, and none after a failed one", async () => {
   const answers = Array.from({ length: BATCHES_MAX }, () => Promise.withResolvers<void>());
-  const peer = { keepsOrder: true, send: (_: unknown, { number } = { number: 0 }) => answers[number]!.promise };
+  const peer = { send: (_: unknown, { number } = { number: 0 }) => answers[number]!.promise };
   const pipeline = new Pipeline(peer, { steadyMs: () => 0 }, new Notifier());
   const durable = [] as number[];
   for (const batch of answers.keys()) {

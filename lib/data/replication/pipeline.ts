@@ -31,7 +31,7 @@ export class Pipeline {
 
   /** `changed` is notified of each answer and failure. */
   constructor(
-    private readonly peer: Pick<CopyPeer, "send" | "keepsOrder">,
+    private readonly peer: Pick<CopyPeer, "send">,
     private readonly clock: Pick<Clock, "steadyMs">,
     private readonly changed: Notifier,
   ) {}
@@ -83,7 +83,6 @@ export class Pipeline {
   }
 
   get #hasRoom(): boolean {
-    if (!this.peer.keepsOrder) return this.isEmpty && this.#batches === 0;
     return this.#bytes < this.#windowBytes && this.#batches < BATCHES_MAX;
   }
 

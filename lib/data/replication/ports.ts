@@ -65,13 +65,8 @@ export interface MessageOrder {
 export interface CopyPeer {
   /** `similar` is a table that the follower probably has, so that it need only send the difference. */
   open(header: SessionHeader, similar?: FileTable): Promise<{ id: string; table: FileTable }>;
-  /** Whether the follower is known to store messages in the order of their numbers, so that several may be in flight. */
-  readonly keepsOrder: boolean;
-  /**
-   * Sends a piece of a batch. For the last piece, it resolves when the batch is durable. An owner of Cell 0.2.0
-   * gives no `order`, and awaits each answer.
-   */
-  send(message: CopyMessage, order?: MessageOrder): Promise<void>;
+  /** Sends a piece of a batch. For the last piece, it resolves when the batch is durable. */
+  send(message: CopyMessage, order: MessageOrder): Promise<void>;
   /** Returns how far the copy has come, with an empty checksum for an owner. Undefined if it cannot tell. */
   point(): Promise<HistoryPoint | undefined>;
   /** Makes the follower set all its files aside, if they still have this checksum. */

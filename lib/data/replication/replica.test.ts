@@ -241,9 +241,8 @@ test.each([["stays", "answered"], ["dies", "it has not reached bob"]])(
   },
 );
 
-test.each([[true, 1], [false, 0]])("a write need not wait for the batch before it (%p)", async (keepsOrder, count) => {
+test("a write need not wait for the batch before it", async () => {
   const world = new World(1, 2);
-  world.node("bob").keepsOrder = keepsOrder;
   await world.run(5 * SECOND);
   world.delayMs = SECOND;
   const { platter, replica } = world.node("ann");
@@ -254,7 +253,7 @@ test.each([[true, 1], [false, 0]])("a write need not wait for the batch before i
   let answers = 0;
   void replica!.owner!.sync().then(() => answers++);
   await world.run(1.5 * SECOND);
-  expect(answers).toBe(count);
+  expect(answers).toBe(1);
 });
 
 test("a follower that has missed a heartbeat asks the store whether it is still in sync", async () => {

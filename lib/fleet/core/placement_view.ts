@@ -1,4 +1,3 @@
-import { unmetCondition } from "../../base/mod.ts";
 import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
 import { type MemberNode, obeysAll, unfitness } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
@@ -37,12 +36,6 @@ export class PlacementView {
     const desired = this.desiredState(service);
     return node !== undefined && desired !== undefined &&
       unfitness(node, desired.size.where, desired.authors) === undefined;
-  }
-
-  /** Whether all nodes that placement may choose for a kept service meet a further condition. */
-  runsOnlyWhere(service: string, condition: string): boolean {
-    return this.core.membership.values()
-      .every(({ id, labels }) => unmetCondition([condition], labels) === undefined || !this.mayRunOn(service, id));
   }
 
   /** See `futileFailover`, for this node. "unknown" before the other nodes' records have arrived. */

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { parseSchema, positionsOf, READER_FORMS, type Schema } from "../../schema/mod.ts";
+import { parseSchema, positionsOf, type Schema } from "../../schema/mod.ts";
 import { type ClientMethod, clientMethod } from "./method_descriptor.ts";
 import { type Hello, noMethodError, PROTOCOL_VERSION, Reflection } from "../call_conventions/mod.ts";
 
@@ -54,7 +54,8 @@ export class ClientSetup {
   /** Fetches the server's schema, even if the client has pinned another. */
   servedSchema(): Promise<Schema> {
     if (this.document === undefined) {
-      this.document = this.reflect("schema", Reflection.schema, [READER_FORMS]).then((answer) => {
+      // Without this argument, a server of Cell 0.4.0 hides the types of methods with untagged unions.
+      this.document = this.reflect("schema", Reflection.schema, [["untagged"]]).then((answer) => {
         const schema = parseServerSchema(answer);
         this.current ??= schema;
         return schema;

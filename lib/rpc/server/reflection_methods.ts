@@ -1,15 +1,6 @@
 import { CellError, type GrowableBuffer, notStartedError } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
-import {
-  type Codec,
-  compareMethods,
-  parseMethod,
-  positionsOf,
-  READER_FORMS,
-  type Schema,
-  schemaForEarlier,
-  unknownCodec,
-} from "../../schema/mod.ts";
+import { type Codec, compareMethods, parseMethod, positionsOf, type Schema, unknownCodec } from "../../schema/mod.ts";
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
 import { type RecordedSpan, spansAfter } from "../recording/mod.ts";
 import { UsageMeter } from "../stats/mod.ts";
@@ -43,7 +34,6 @@ export interface ReflectedServer {
 /** Implements the reserved methods of every server: its identity, its schema, signature negotiation and statistics. */
 export class ServerReflection {
   private codec: Codec | undefined;
-  private earlier: Schema | undefined;
   private usage: UsageMeter | undefined;
 
   constructor(private readonly server: ReflectedServer) {}
@@ -65,7 +55,7 @@ export class ServerReflection {
       case Reflection.hello:
         return this.hello(peer, end - start > 1);
       case Reflection.schema:
-        return this.schemaFor(this.args(bytes, start, end)[0]);
+        return this.server.schema;
       case Reflection.negotiate:
         return this.negotiate(this.args(bytes, start, end)[0], negotiated);
       case Reflection.stats:
@@ -135,16 +125,6 @@ export class ServerReflection {
     throw notStartedError("PERMISSION_DENIED", message);
   }
 
-  /** Returns the schema in a version that a client can read, given the `forms` of types that it supports. */
-  private schemaFor(forms: unknown): Schema {
-    const isCurrent = Array.isArray(forms) && READER_FORMS.every((form) => forms.includes(form));
-    return isCurrent ? this.server.schema : this.earlierSchema();
-  }
-
-  private earlierSchema(): Schema {
-    return this.earlier ??= schemaForEarlier(this.server.schema);
-  }
-
   private negotiate(document: unknown, negotiated: Map<number, Gene>): { method: number } {
     const { name, method, types } = parseMethod(document);
     const { schema } = this.server;
@@ -154,12 +134,9 @@ export class ServerReflection {
     const breaking = changes.filter(({ compatible }) => !compatible);
     if (breaking.length > 0) {
       const differences = breaking.map(({ path, message }) => `${path}: ${message}`).join("; ");
-      const isHidden = method.gene !== served.method.gene && method.gene === this.earlierSchema().methods[name]!.gene;
-      const advice = isHidden ? ". An earlier version of Cell cannot read these types: update the caller" : "";
       throw notStartedError(
         "FAILED_PRECONDITION",
-        `calling ${schema.name}.${name}: the caller was compiled against a signature that does not fit: ` +
-          `${differences}${advice}`,
+        `calling ${schema.name}.${name}: the caller was compiled against a signature that does not fit: ${differences}`,
         { data: { reason: "gene", name, changes, method: served.method, types: schema.types } },
       );
     }

@@ -1,5 +1,5 @@
 /**
- * Parses, checks and fingerprints schema documents. `downgrade_schema.ts` rewrites a document for older readers.
+ * Parses, checks and fingerprints schema documents.
  *
  * **One document, two forms.** The document keeps names, descriptions and the order of properties, for people. The
  * canonical form (`canonical_form.ts`) keeps only what affects the wire. Its hash is the *gene* of a method and the
@@ -17,7 +17,6 @@
  * dropped, and the fingerprints are recomputed.
  */
 export { BIGINT_RANGES, INTEGER_RANGES } from "./check_schema.ts";
-export { READER_FORMS, schemaForEarlier } from "./downgrade_schema.ts";
 export { fail, namesOf, record } from "./field_parsers.ts";
 export { canonicalMethod, finishSchema, type SchemaDraft, sortedByName } from "./fingerprint.ts";
 export { parseMethod, parseSchema } from "./parse_schema.ts";

@@ -62,12 +62,10 @@ export interface SchemaChanges {
  * come as one-item streams, which have no deadline.
  */
 export interface DataTransferApi {
-  /** The newest format of changes that this agent reads and writes. An agent without this method has the first. */
+  /** The newest format of changes that this agent reads and writes. The commands of Cell 0.4.0 ask. */
   changeFormat(): Promise<number>; // @remote @idempotent
-  /** The data as it is now, or as the backup has it for a time, in changes of at most this format. */
+  /** The data as it is now, or as the backup has it for a time, for a caller that reads changes up to `format`. */
   pullDataAs(service: string, format: number, at?: Date): AsyncGenerator<DataFrame, void, void>; // @remote
-  /** Like `pullDataAs` with the first format. */
-  pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void>; // @remote
   pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void>; // @remote
   /** Restores the data from the backup as of `at`, or else to its newest state. */
   restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void>; // @remote

@@ -24,24 +24,13 @@ describe.skipIf(why !== undefined)(`a client that fdf4ef19 has generated (${why 
   });
   afterAll(() => node?.[Symbol.asyncDispose]());
 
-  for (const { language, tools, client, file, source, command } of CLIENT_PROGRAMS) {
+  for (const { language, tools, file, source, command } of CLIENT_PROGRAMS) {
     test.skipIf(lacksTools(...tools))(`in ${language} calls a service that this version runs`, async () => {
       const cwd = dirname(node.write(join(language, file), source));
       // Compilers find their toolchains and caches through the user's own environment.
       const env = { ...process.env as Record<string, string>, CELL_HOME: node.home };
       const { exit, stdout, stderr } = await node.cell(["-c", command], { command: ["sh"], cwd, env });
       expect({ exit, stdout }, stderr).toEqual({ exit: 0, stdout: PRINTED });
-    });
-
-    test(`in ${language} passes \`cell generate --check\` while the service's types are the same`, async () => {
-      const check = (from: string) =>
-        node.cell(["generate", from, "--name", "hello", "--output", join(language, client), "--check"]);
-      for (const from of ["hello.ts", "hello"]) {
-        const { exit, stderr } = await check(from);
-        expect(exit, stderr).toBe(0);
-      }
-      const changed = await check(node.write("changed.ts", `${HELLO}export const more = (): string => "more";`));
-      expect(changed.exit, changed.stderr).toBe(1);
     });
   }
 });

@@ -138,7 +138,6 @@ export class AgentRun {
       },
       peer: (id) => ({
         open: (header) => this.#askFollower(id, (follower) => follower.open(header)),
-        keepsOrder: true,
         send: (message, order) => this.#askFollower(id, (follower) => follower.send(message, order)),
         point: () => this.#askFollower(id, (follower) => follower.point()),
         keepHistory: (checksum) => this.#askFollower(id, (follower) => follower.keepHistory(checksum)),

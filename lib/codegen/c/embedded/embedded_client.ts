@@ -32,9 +32,8 @@ export function embeddedC(bounds: EmbeddedBounds): Language {
     extension: ".h",
     lineComment: "//",
     hasPackages: true,
-    runtimeIn: embeddedRuntime,
     generate: ({ schema }, { packageName, warn }) => {
-      const model = modelOf(schema, undefined, "kept");
+      const model = modelOf(schema, "kept");
       return embeddedClient(model, cPrefix(model, packageName), bounds, warn);
     },
   };

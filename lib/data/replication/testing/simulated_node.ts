@@ -1,6 +1,6 @@
 import { CellError, SECOND } from "../../../base/mod.ts";
 import type { StoredRecord } from "../owner_record.ts";
-import type { CopyPeer, ReplicaPorts } from "../ports.ts";
+import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts } from "../ports.ts";
 import { Replica } from "../replica.ts";
 import { Platter, SimulatedDisk } from "./simulated_disk.ts";
 import type { World } from "./world.ts";
@@ -15,8 +15,8 @@ export class SimulatedNode {
   isFit = true;
   /** False if the node gets leases, and has no room for a permit's file. */
   canWritePermit = true;
-  /** False for a node of Cell 0.2.0. */
-  keepsOrder = true;
+  /** By session, the order that the follower expects next. */
+  readonly #expected = new Map<string, MessageOrder>();
   /** Undefined while the agent is dead. */
   replica: Replica | undefined;
   /** The nodes that its messages do not reach, and "store". */
@@ -135,11 +135,11 @@ export class SimulatedNode {
                   : header,
               ),
           ),
-        keepsOrder: world.node(id).keepsOrder,
-        send: (message, order) => {
-          const isChecked = world.node(id).keepsOrder && world.mistake !== "a follower ignores the order";
-          return request(id, () => followerOn(id).send(message, isChecked ? order : undefined));
-        },
+        send: (message, order) =>
+          request(id, () => {
+            const isIgnored = world.mistake === "a follower ignores the order";
+            return followerOn(id).send(message, isIgnored ? this.#orderOfArrival(message) : order);
+          }),
         // An owner that sees a later epoch here opens no session, which would hide that mistake.
         point: async () =>
           world.mistake === "a copy accepts an old epoch" ? undefined : await request(id, () => followerOn(id).point()),
@@ -176,5 +176,12 @@ export class SimulatedNode {
       this.world.mistake !== "a stale copy takes over" || !record || !id || record.inSync.some((copy) => copy.id === id)
     ) return stored;
     return { ...stored, record: { ...record, inSync: [...record.inSync, { id, node: this.id }] } };
+  }
+
+  /** Numbers a message as it arrives, so that its follower accepts it whatever was lost or has overtaken it. */
+  #orderOfArrival({ session, checksum }: CopyMessage): MessageOrder {
+    const order = this.#expected.get(session) ?? { number: 0, base: "" };
+    this.#expected.set(session, { number: order.number + 1, base: checksum || order.base });
+    return order;
   }
 }
