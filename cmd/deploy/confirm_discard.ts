@@ -1,10 +1,10 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { discardedFiles, type Looked, replacesContainer } from "../../lib/deploy/verification/mod.ts";
+import { discardedFiles, replacesContainer, type ServicePlace } from "../../lib/deploy/verification/mod.ts";
 import { type Context, report } from "../../lib/deploy/model/mod.ts";
 import { confirm } from "../terminal/confirm.ts";
 
 /** A service that goes back to the release `to`, or else to the one before the current release. */
-export interface RolledBack extends Looked {
+export interface RolledBack extends ServicePlace {
   readonly to: number | undefined;
 }
 

@@ -1,5 +1,5 @@
 import { mapConcurrent, OutcomeError, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { askLooks } from "../../lib/deploy/verification/mod.ts";
+import { askReports } from "../../lib/deploy/verification/mod.ts";
 import type { HttpSite, SiteAnswer, SiteVisit } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, findKept } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
@@ -40,11 +40,11 @@ export async function sayAddressStatus(
     typeof answer !== "object" || ![502, 503].includes(answer.status);
   const visitUntilSettled = (address: Address) =>
     pollWithin(SETTLE_MS_MAX, () => visit(address), isSettled, { intervalMs: SETTLE_MS_MAX / 6 });
-  const [answers, { looks }] = await Promise.all([
+  const [answers, { reports }] = await Promise.all([
     mapConcurrent(addresses, VISITS_AT_ONCE, visitUntilSettled),
-    askLooks(agent, [{ service, where: kept ? "cluster" : "node" }], performance.now()),
+    askReports(agent, [{ service, where: kept ? "cluster" : "node" }], performance.now()),
   ]);
-  const port = looks.find((look) => look.port !== undefined)?.port;
+  const port = reports.find((report) => report.port !== undefined)?.port;
   const ofImage = port === undefined ? "" : ` (from port ${port} of the image)`;
   for (const [index, answer] of answers.entries()) {
     const { url } = addresses[index]!;

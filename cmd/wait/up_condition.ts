@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
-import { askLooks } from "../../lib/deploy/verification/mod.ts";
+import { askReports } from "../../lib/deploy/verification/mod.ts";
 import type { KeptService, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, findKept, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
@@ -60,8 +60,8 @@ async function withCrashes(
   where: "node" | "cluster",
 ): Promise<Readiness> {
   if (readiness.obstacle !== undefined || readiness.isAsleep) return readiness;
-  const { looks } = await askLooks(agent, [{ service, where }], performance.now());
-  const crash = looks.flatMap(({ crashes }) => crashes).find((one) => one.isRepeating && one.sidecar === undefined);
+  const { reports } = await askReports(agent, [{ service, where }], performance.now());
+  const crash = reports.flatMap(({ crashes }) => crashes).find((one) => one.isRepeating && one.sidecar === undefined);
   return { ...readiness, obstacle: crash && `it keeps crashing: ${crash.reason}. See cell logs ${service}` };
 }
 

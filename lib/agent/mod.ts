@@ -33,9 +33,9 @@
  *     history/        records what the node does and sees, for `cell history`
  *     api/            the handlers of the agent's RPC methods
  *     ownership/      decides, without I/O, whether this node may run a service and own its data
- *     copies/         ties that decision to the copies on disk, the store and the other nodes
- *     orchestration/  ties the fleet to the supervisor
- *     open_adapter/   ties the open network to the agent
+ *     copies/         keeps this node's copies of services' data, and follows that decision
+ *     orchestration/  carries out the fleet's orders on this node
+ *     open_network/   hosts, lends, seeds and calls services on the open network
  *     upgrade/        replaces the binary, and rolls the node back if that fails
  *     daemon/         the agent's own process, which puts the other parts together
  */

@@ -1,7 +1,7 @@
 import { assert, nameList } from "../base/mod.ts";
 import { type AppLock, failuresOf, keepAsItRuns, membersOf, restoreSteps } from "./app/mod.ts";
 import { reportLastingMigration } from "./consequences/mod.ts";
-import { HeldResults, lookAtDeploy } from "./verification/mod.ts";
+import { HeldResults, verifyDeploy } from "./verification/mod.ts";
 import {
   type Context,
   type DeployContext,
@@ -34,7 +34,7 @@ export class UndoneDeploy extends RolloutError {
 type Failures = ReadonlyMap<string, string>;
 
 /**
- * Runs the steps of a plan in order, looks at the result, and yields what happens. Throws the error of a failed step, or
+ * Runs the steps of a plan in order, verifies the result, and yields what happens. Throws the error of a failed step, or
  * `UndoneDeploy` if a release of an application fails. A service that keeps crashing fails the deploy too.
  * No further step begins once the consumer has stopped.
  */
@@ -44,9 +44,9 @@ export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncG
     const results = new HeldResults(emit, plan);
     const context = { ...caller, emit: results.emit };
     const { steps, app, lock } = plan;
-    // The look comes before an application's commit, because a committed deploy cannot be undone.
+    // The verification comes before an application's commit, because a committed deploy cannot be undone.
     const lastWave = steps.findLastIndex(({ kind }) => kind === "release");
-    const lookIndex = lastWave < 0 ? steps.length - 1 : lastWave;
+    const verifiedIndex = lastWave < 0 ? steps.length - 1 : lastWave;
     const released = releasesIn(steps).map(({ built }) => built.service);
     let crashing: string[] = [];
     for (const [index, step] of steps.entries()) {
@@ -55,8 +55,8 @@ export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncG
       try {
         failures = await runStep(context, plan, step);
         if (failures?.size) await results.release();
-        else if (index === lookIndex) {
-          crashing = await look(context, plan, results);
+        else if (index === verifiedIndex) {
+          crashing = await verify(context, plan, results);
           failures = new Map(
             crashing.filter((one) => released.includes(one)).map((one) => [one, `${one} keeps crashing`]),
           );
@@ -74,9 +74,9 @@ export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncG
   });
 }
 
-/** Emits the findings of the look at the result, and returns the services that keep crashing. */
-async function look(context: Context, plan: Plan, results: HeldResults): Promise<string[]> {
-  const findings = plan.options.detach ? [] : await lookAtDeploy(context, plan);
+/** Emits the findings of the verification, and returns the services that keep crashing. */
+async function verify(context: Context, plan: Plan, results: HeldResults): Promise<string[]> {
+  const findings = plan.options.detach ? [] : await verifyDeploy(context, plan);
   await results.release(findings);
   for (const finding of findings) await context.emit({ kind: "finding", ...finding });
   return [...new Set(findings.filter(({ code }) => code === "keeps-crashing").map(({ service }) => service!))];

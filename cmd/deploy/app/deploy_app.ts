@@ -1,7 +1,7 @@
 import { counted, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { enterApp } from "../../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
-import { LOOK_CODES } from "../../../lib/deploy/verification/mod.ts";
+import { VERIFICATION_CODES } from "../../../lib/deploy/verification/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
 import { publicPortsOf } from "../../../lib/package/mod.ts";
 import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
@@ -79,7 +79,7 @@ async function saySitesOfApp(agent: AgentClient, { services }: Plan): Promise<vo
 }
 
 /**
- * Executes a plan, prints its events, and adds those of its last look to `findings`. Ctrl-C during a roll-out prints
+ * Executes a plan, prints its events, and adds those of its verification to `findings`. Ctrl-C during a roll-out prints
  * `onInterrupt` before it ends the command.
  */
 async function showExecution(
@@ -96,7 +96,7 @@ async function showExecution(
   for await (const event of execute(context, planned)) {
     if (event.kind === "step-began" && event.step.kind === "release") process.prependOnceListener("SIGINT", interrupt);
     if (event.kind === "step-ended") process.off("SIGINT", interrupt);
-    if (event.kind === "finding" && LOOK_CODES.includes(event.code)) {
+    if (event.kind === "finding" && VERIFICATION_CODES.includes(event.code)) {
       const { kind: _, ...finding } = event;
       findings.push(finding);
     }

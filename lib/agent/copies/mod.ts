@@ -1,7 +1,7 @@
 /**
- * Connects `lib/data` and `../ownership`, which makes the decisions, with this agent. `DataLeases` is the only part that
- * is loaded on a node without replicated data. `DataNode` runs a `Replica` for each service of which this node has or
- * needs a copy.
+ * Keeps this node's copies of services' data. `../ownership` decides which node owns the data, and `lib/data` copies it.
+ * `DataNode` runs a `Replica` for each service of which this node has or needs a copy. `DataLeases` is the only part that
+ * is loaded on a node without replicated data.
  */
 export { DataLeases } from "./data_leases.ts";
 export { SyncService } from "./sync_service.ts";

@@ -10,7 +10,7 @@ import { SyncService } from "../copies/mod.ts";
 import { FleetWiring, hasData, heldBackOf, peerSources } from "../orchestration/mod.ts";
 import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../history/mod.ts";
 import { NodeImages } from "../images/mod.ts";
-import { CallAdapter, HostAdapter, LendAdapter } from "../open_adapter/mod.ts";
+import { CallAdapter, HostAdapter, LendAdapter } from "../open_network/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
@@ -19,7 +19,7 @@ import { Supervisor } from "../supervisor/mod.ts";
 import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { isResumed } from "./binary_upgrade.ts";
-import { LookService } from "../health/mod.ts";
+import { VerificationService } from "../health/mod.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
@@ -212,7 +212,7 @@ export class AgentParts {
       new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
       ...this.kept.handlers,
       this.domains,
-      new LookService(this.services, this.kept.sites, this.domains),
+      new VerificationService(this.services, this.kept.sites, this.domains),
       this.gatewayFeed,
       lazyPart("ClusterBackupApi", () => Promise.resolve(this.backup)),
       this.notify.methods,

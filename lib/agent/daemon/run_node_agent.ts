@@ -5,7 +5,7 @@ import { logFailure, longestDrainMs, raiseAgentPriority } from "../process/mod.t
 import { mayAgentRest, restWhenIdle } from "../../host/rest/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
-import { startSeeding } from "../open_adapter/mod.ts";
+import { startSeeding } from "../open_network/mod.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
 import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
 import { startWatchdog } from "./systemd_watchdog.ts";

@@ -3,16 +3,16 @@
  * sources. Those here look at the states of services, programs, sandboxes, roles, `node.toml` and the disks. The
  * network, certificates, data and events create their findings themselves.
  *
- * `look_service.ts` answers a deploy that looks at its result. It shares two sources with the findings: the recent crashes
- * (`crash_reports.ts`), and the data that images have written outside of their volumes (`unsaved_data_findings.ts`).
+ * `verification_service.ts` answers a deploy that verifies its result. It shares two sources with the findings: the
+ * recent crashes (`crash_reports.ts`), and the data that images have written outside of their volumes
+ * (`unsaved_data_findings.ts`).
  *
  * A gateway waits only one second for the answer, so each source that asks another process has a shorter timeout.
  */
 export { hasFullDisk } from "./disk_findings.ts";
-export { askGatewayRequests } from "./gateway_requests.ts";
+export { askGatewayListener, askGatewayRequests } from "./gateway_requests.ts";
 export { findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "./hung_disk_watch.ts";
-export { LookService } from "./look_service.ts";
+export { VerificationService } from "./verification_service.ts";
 export { machineUsage } from "./machine_usage.ts";
 export { NodeFindings } from "./node_findings.ts";
 export { assertNetworkStarts } from "./setting_findings.ts";
-export { askGatewayListener } from "./gateway_requests.ts";

@@ -1,5 +1,5 @@
 /**
- * Ties the fleet (`lib/fleet`), which places kept services on nodes, to this node's supervisor. `FleetWiring`
+ * Carries out on this node the orders of the fleet (`lib/fleet`), which places services on nodes. `FleetWiring`
  * puts the pieces of five folders together.
  *
  * - `orders/`: `OrderExecutor` carries the fleet's orders out as local deploys, with packages and sealed settings from

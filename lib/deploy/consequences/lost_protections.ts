@@ -29,7 +29,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     removal: "loses allow_from, so that visitors from any address get in",
   },
   "access.allow": {
-    // Whoever writes a first list names its callers on purpose.
+    // A first list loosens nothing: its author names the callers on purpose.
     isLoosened: (before, after) => before !== null && by(listOf, stricterCallers)(before, after),
     removal: "opens to every caller: the release before has [cell.access], and this one has not",
   },

@@ -4,13 +4,13 @@ import type { DeployAnswer, KeepAnswer, KeptHolder, KeptService } from "../../se
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { SettingChange } from "./release.ts";
 
-/** The findings of the look with which a deploy ends. Absent if it has none. */
-interface LookOutcome {
+/** The findings of the verification with which a deploy ends. Absent if it has none. */
+interface VerificationOutcome {
   findings?: readonly KnownFinding[];
 }
 
 /** The result of a deploy on one node. `up` is null if it was detached. */
-export interface NodeOutcome extends DeployAnswer, LookOutcome {
+export interface NodeOutcome extends DeployAnswer, VerificationOutcome {
   package: string;
   up: number | null;
   gapMs: number | null;
@@ -40,7 +40,7 @@ interface SkippedNode {
 
 /** The result of a release of a kept service. `up` is null if it was detached. */
 export interface KeptOutcome
-  extends Omit<KeepAnswer, "id">, Pick<KeptService, "keep" | "wanted" | "notes" | "undone">, LookOutcome {
+  extends Omit<KeepAnswer, "id">, Pick<KeptService, "keep" | "wanted" | "notes" | "undone">, VerificationOutcome {
   package: string | null;
   up: number | null;
   nodes: KeptHolder[];
@@ -66,7 +66,7 @@ export interface ShareOutcome {
 }
 
 /** The result of a `--spread` deploy. */
-export interface SpreadOutcome extends LookOutcome {
+export interface SpreadOutcome extends VerificationOutcome {
   service: string;
   species: string;
   package: string;

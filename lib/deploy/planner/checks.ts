@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn } from "../app/mod.ts";
-import { discardedFiles, lookedOf, replacesContainer } from "../verification/mod.ts";
+import { discardedFiles, replacesContainer, servicePlaceOf } from "../verification/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
@@ -129,7 +129,7 @@ async function checkUnsavedData(context: Context, { services }: Draft): Promise<
       return wasImage && replacesContainer(preview);
     })
   );
-  const { findings, failure } = await discardedFiles(context.agent, replaced.map(lookedOf));
+  const { findings, failure } = await discardedFiles(context.agent, replaced.map(servicePlaceOf));
   for (const { service, text } of findings) report(context, "files-discarded", service, text);
   for (const { built: { service } } of failure === undefined ? [] : replaced) {
     const text = `${service} may have data outside of its volumes, which this release would discard: ${failure}`;

@@ -11,7 +11,7 @@ import type {
   KeepRequest,
   KeptRelease,
   KeptService,
-  ServiceLook,
+  ServiceReport,
 } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
@@ -37,7 +37,7 @@ export class FakeCluster implements AsyncDisposable {
   /** The services that have files in `data/`. */
   readonly files = new Set<string>();
   /** The answers to `look`, in order. The last one is repeated. */
-  readonly looks: ServiceLook[][] = [];
+  readonly reports: ServiceReport[][] = [];
   readonly stopped = new Set<string>();
   /** The settings that the rollback of each service would change. */
   readonly rollbackChanges = new Map<string, DeployPreview["changes"]>();
@@ -141,7 +141,7 @@ export class FakeCluster implements AsyncDisposable {
       follow: () => [{ phase: "settled", up: 1 }],
       gap: async () => null,
       portNews: async () => null,
-      look: async () => this.looks.length > 1 ? this.looks.shift() : this.looks[0] ?? [],
+      look: async () => this.reports.length > 1 ? this.reports.shift() : this.reports[0] ?? [],
       deployScaled: async (request: DeployRequest) => this.#run("deploy", request.service, request.package),
       previewKeep: preview,
       previewDeploy: preview,

@@ -1,13 +1,13 @@
 import { counted, onNode } from "../../base/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import type { NodeLook } from "./node_looks.ts";
+import type { NodeReport } from "./node_reports.ts";
 
 /**
  * Returns one finding for each service or sidecar that has crashed. It quotes an instance that keeps crashing, if there is
  * one. `on` is the node of `--on`.
  */
-export function crashFindings(looks: readonly NodeLook[], on: string | undefined): KnownFinding[] {
-  const all = looks.flatMap(({ service, node, crashes }) => crashes.map((crash) => ({ ...crash, service, node })));
+export function crashFindings(reports: readonly NodeReport[], on: string | undefined): KnownFinding[] {
+  const all = reports.flatMap(({ service, node, crashes }) => crashes.map((crash) => ({ ...crash, service, node })));
   const groups = Map.groupBy(all, ({ service, sidecar }) => sidecar ? `${service}'s sidecar ${sidecar}` : service);
   return [...groups].map(([subject, crashes]) => {
     const { service, node, instance, reason, lines, isRepeating } = crashes.find((one) => one.isRepeating) ??

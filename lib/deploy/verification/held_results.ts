@@ -1,14 +1,14 @@
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { DeployEvent, Reporter } from "../model/mod.ts";
-import { hasWorker, type LookedPlan } from "./look_at_deploy.ts";
+import { hasWorker, type VerifiedPlan } from "./verify_deploy.ts";
 
-/** Passes events on, but holds back those that the look may correct: that a new service is up, and the outcome. */
+/** Passes events on, but holds back those that the verification may correct: that a new service is up, and the outcome. */
 export class HeldResults {
   readonly #held: DeployEvent[] = [];
   /** The services whose "up" waits. The servers of an application do not, because their lines show its progress. */
   readonly #waiting: readonly string[];
 
-  constructor(private readonly next: Reporter["emit"], { services }: Pick<LookedPlan, "services">) {
+  constructor(private readonly next: Reporter["emit"], { services }: Pick<VerifiedPlan, "services">) {
     this.#waiting = services.filter((one) => hasWorker(one) || (one.action === "create" && !one.isInApp))
       .map(({ built }) => built.service);
   }
@@ -20,7 +20,7 @@ export class HeldResults {
     return isHeld ? void this.#held.push(event) : this.next(event);
   };
 
-  /** Emits the held events, corrected by the look's findings. */
+  /** Emits the held events, corrected by the verification's findings. */
   async release(findings: readonly KnownFinding[] = []): Promise<void> {
     for (const event of this.#held.splice(0)) {
       await this.next(findings.length === 0 ? event : corrected(event, findings));

@@ -27,7 +27,7 @@ const MANAGER_PARTS = /^(?:shims|bin|libexec|plugins|versions?|installs|\w+env\.
 const HEAD_BYTES = 512;
 const ASKING_MS_MAX = 5 * SECOND;
 
-/** What a sandbox shows of the installed programs. */
+/** The parts of the installed programs that a sandbox shows. */
 export interface InstalledPrograms {
   /** The files and folders to read and execute. */
   readonly read: readonly string[];
@@ -37,7 +37,7 @@ export interface InstalledPrograms {
   readonly env: { readonly [name: string]: string };
 }
 
-/** What a service starts, and where. */
+/** The commands that a service starts, and the places to search for them. */
 export interface ProgramSearch {
   readonly commands: readonly (readonly string[])[];
   /** Its own variables, which may have a `PATH`. */

@@ -13,7 +13,7 @@ const SETTINGS = [
   ["ssh/ssh_config", "ssh/ssh_config.d", "ssh/ssh_known_hosts"],
   ["fonts", "papersize", "chromium.d", "libreoffice", "ImageMagick-6", "ImageMagick-7", "R", "php.ini", "php.d"],
 ].flat().map((name) => `/etc/${name}`);
-/** What the system's packages install outside /usr, and the description of the processors that thread pools read. */
+/** The files of the system's packages outside /usr, and the description of the processors that thread pools read. */
 const OTHERS = ["/var/cache/fontconfig", "/var/lib/gems", "/var/lib/ghostscript", "/sys/devices/system/cpu"];
 
 /** The system's files that programs need, as far as this machine has them. */

@@ -27,6 +27,8 @@ function readInRoot(options: Partial<RootOptions>, ...files: string[]): string {
   };
   const script = `import { mountRoot } from "./container_root.ts";
   const root = await mountRoot(${JSON.stringify(all)});
+  // Unlike a worker's sandbox, this namespace has the machine's /dev/shm.
+  require("node:fs").rmdirSync(root.sharedMemory);
   for (const path of ${JSON.stringify(files)}) console.log(await Bun.file(root.path + path).text());`;
   const { stdout, stderr } = Bun.spawnSync(["unshare", "-rm", process.execPath, "-e", script], {
     cwd: import.meta.dir,

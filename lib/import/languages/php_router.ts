@@ -8,7 +8,7 @@ export const ROUTER_FILE = "cell-router.php";
 export interface AccessRule {
   /** The folder's path in a URL, with a slash at both ends. */
   readonly folder: string;
-  /** What `pattern` is compared with: the file's name, or the request's path below the folder or as a whole. */
+  /** The text that `pattern` has to match: the file's name, or the request's path below the folder or as a whole. */
   readonly subject: "name" | "rest" | "path";
   /** A regular expression, as Apache and PHP read it. */
   readonly pattern: string;

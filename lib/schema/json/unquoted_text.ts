@@ -7,7 +7,7 @@ import { parseJson } from "./parse_json.ts";
 const JSON_NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 /** How an object or a list begins in JSON, and text such as `[draft]` or `{name}` does not. */
 const JSON_START = /^\s*(?:\{\s*(?:["']|$)|\[\s*(?:["'{[]|-?[\d.]+\s*(?:,|$)))/;
-/** What an error calls a text that is not JSON. */
+/** An error's words for a text that is not JSON. */
 const MALFORMED = "a malformed argument";
 
 /**

@@ -19,7 +19,7 @@ import type { ReadingsApi } from "./process_counters_api.ts";
 import type { BundleApi } from "./bundle_api.ts";
 import type { ClusterBackupApi } from "./cluster_backup_api.ts";
 import type { LendApi } from "./lend_api.ts";
-import type { LookApi } from "./look_api.ts";
+import type { VerificationApi } from "./verification_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
 import type { OpenCallApi } from "./open_call_api.ts";
 import type { PreviewApi } from "./preview_api.ts";
@@ -36,7 +36,7 @@ export type AgentMethods =
   & AgentApi
   & FindingsApi
   & HistoryApi
-  & LookApi
+  & VerificationApi
   & SandboxApi
   & DataGateApi
   & ScalingApi

@@ -1,4 +1,4 @@
-/** What the other copies have of the writes that were just synced. */
+/** How far the other copies cover the writes that were just synced. */
 export interface WriteCoverage {
   /** Whether another copy is in sync. If not, nobody has looked for files that cannot be copied. */
   hasFollowers: boolean;

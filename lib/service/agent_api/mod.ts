@@ -42,7 +42,7 @@ export type * from "./history_api.ts";
 export { NO_RELEASE } from "./history_api.ts";
 export type * from "./images_api.ts";
 export type * from "./lend_api.ts";
-export type * from "./look_api.ts";
+export type * from "./verification_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";
 export type * from "./process_counters_api.ts";

@@ -1,6 +1,6 @@
 /**
- * What calls of `$cell_websocket` carry besides the messages of a WebSocket. A new `kind` of message would change the
- * schema of every stored site, so both travel as binary messages:
+ * Calls of `$cell_websocket` carry two things besides the messages of a WebSocket. A new `kind` of message would change
+ * the schema of every stored site, so both travel as binary messages:
  *
  * - The raw bytes after an upgrade to another protocol.
  * - Pings and pongs, whose `code` is their opcode. An older peer would take them for data, so both ends agree first.

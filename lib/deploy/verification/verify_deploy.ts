@@ -5,11 +5,11 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 import { programEvents } from "../../service/proxy_protocol/mod.ts";
 import { type Context, type DeployOptions, type PreviewedRelease, TaskProgress } from "../model/mod.ts";
 import { crashFindings } from "./crash_findings.ts";
-import { askLooks, lookedOf, type NodeLook } from "./node_looks.ts";
+import { askReports, type NodeReport, servicePlaceOf } from "./node_reports.ts";
 import { unsavedDataFindings } from "./unsaved_data.ts";
 
 /**
- * The uptime that a new worker has to reach. It counts as up after one second, so the look sees a crash in the worker's
+ * The uptime that a new worker has to reach. It counts as up after one second, so the verification sees a crash in the worker's
  * first 3.5 s. A larger value delays each first deploy of a worker by as much.
  */
 const WATCH_MS = 2.5 * SECOND;
@@ -17,11 +17,11 @@ const WATCH_MS = 2.5 * SECOND;
 const WAIT_MS_MAX = 10 * SECOND;
 const POLL_MS = 250 * MS;
 
-/** The codes of the look's findings about services. */
-export const LOOK_CODES: readonly KnownFinding["code"][] = ["crashed", "keeps-crashing", "data-outside-volume"];
+/** The codes of the verification's findings about services. */
+export const VERIFICATION_CODES: readonly KnownFinding["code"][] = ["crashed", "keeps-crashing", "data-outside-volume"];
 
-/** The parts of a plan that the look reads. */
-export interface LookedPlan {
+/** The parts of a plan that the verification reads. */
+export interface VerifiedPlan {
   readonly services: readonly (PreviewedRelease & { readonly action: string })[];
   readonly findings: readonly KnownFinding[];
   readonly options: DeployOptions;
@@ -36,8 +36,8 @@ export function hasWorker({ built: { config } }: PreviewedRelease): boolean {
   return (http === undefined && !isTcp) || Object.keys(image?.sidecars ?? {}).length > 0;
 }
 
-/** Looks at all services of an executed plan, also the unchanged ones. Returns the findings, and emits only progress. */
-export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<KnownFinding[]> {
+/** Verifies all services of an executed plan, also the unchanged ones. Returns the findings, and emits only progress. */
+export async function verifyDeploy(context: Context, plan: VerifiedPlan): Promise<KnownFinding[]> {
   const { services, options, beganAtMs } = plan;
   // A worker that has had its trial, or has run before, is older than `watchMs`.
   const workers = services.filter(hasWorker).map(({ built }) => built.service);
@@ -46,16 +46,16 @@ export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<
   const firstCounts = new Map<string, number>();
   const mayRecover = (node: string | undefined, { instance, sidecar, count, isRepeating }: CrashReport): boolean =>
     isRepeating && count > 0 && count === firstCounts.getOrInsert([node, instance, sidecar].join(), count);
-  const isOpen = ({ service, node, crashes, upMs }: NodeLook): boolean =>
+  const isOpen = ({ service, node, crashes, upMs }: NodeReport): boolean =>
     crashes.length > 0
       ? crashes.some((crash) => crash.isUndecided || mayRecover(node, crash))
       : workers.includes(service) && upMs !== null && upMs < watchMs;
   using progress = new TaskProgress(context);
-  const { looks, failure } = await pollWithin(
+  const { reports, failure } = await pollWithin(
     WAIT_MS_MAX,
-    () => askLooks(context.agent, services.map(lookedOf), beganAtMs),
-    ({ looks }) => {
-      const open = [...new Set(looks.filter(isOpen).map(({ service }) => service))];
+    () => askReports(context.agent, services.map(servicePlaceOf), beganAtMs),
+    ({ reports }) => {
+      const open = [...new Set(reports.filter(isOpen).map(({ service }) => service))];
       if (open.length > 0) progress.update(`watching ${nameList(open)} for crashes`);
       return open.length === 0;
     },
@@ -65,8 +65,8 @@ export async function lookAtDeploy(context: Context, plan: LookedPlan): Promise<
     !plan.findings.some((told) => told.code === "files-discarded" && told.service === service);
   const text = `could not find out whether anything has crashed: ${failure}`;
   return [
-    ...crashFindings(looks, options.on),
-    ...unsavedDataFindings(looks).filter(isNews),
+    ...crashFindings(reports, options.on),
+    ...unsavedDataFindings(reports).filter(isNews),
     ...failure === undefined ? [] : [{ code: "advice-unavailable", text } as const],
   ];
 }

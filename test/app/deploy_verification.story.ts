@@ -1,4 +1,4 @@
-/** The look with which a deploy ends, from a node that runs none of the services. The tests build on each other. */
+/** The verification with which a deploy ends, from a node that runs none of the services. The tests build on each other. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";

@@ -2,7 +2,14 @@ import { networkInterfaces } from "node:os";
 import { CellError, errorCode, holdsWithin, MINUTE, SECOND } from "../../base/mod.ts";
 import type { TemporaryToken } from "../../gateway/access/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
-import type { DomainsApi, LookApi, ServiceLook, SiteAnswer, SitesApi, SiteVisit } from "../../service/agent_api/mod.ts";
+import type {
+  DomainsApi,
+  ServiceReport,
+  SiteAnswer,
+  SitesApi,
+  SiteVisit,
+  VerificationApi,
+} from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { crashReports } from "./crash_reports.ts";
 import { askGatewayListener } from "./gateway_requests.ts";
@@ -13,7 +20,7 @@ import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
 const SITE_MS_MAX = 3 * SECOND;
 
 /** Answers the questions with which a deploy ends. */
-export class LookService implements LookApi {
+export class VerificationService implements VerificationApi {
   readonly #unsaved: UnsavedDataFindings;
 
   constructor(
@@ -24,9 +31,9 @@ export class LookService implements LookApi {
     this.#unsaved = new UnsavedDataFindings(local.supervisor);
   }
 
-  look(services: string[], withinMs: number): Promise<ServiceLook[]> {
+  look(services: string[], withinMs: number): Promise<ServiceReport[]> {
     const deployed = [...new Set(services)].filter((service) => this.local.supervisor.deployed.get(service));
-    return Promise.all(deployed.map((service) => this.#lookAt(service, withinMs)));
+    return Promise.all(deployed.map((service) => this.#reportOn(service, withinMs)));
   }
 
   async visitSite(visit: SiteVisit): Promise<SiteAnswer> {
@@ -48,7 +55,7 @@ export class LookService implements LookApi {
     throw new CellError("FAILED_PRECONDITION", "the gateway does not listen at its port");
   }
 
-  async #lookAt(service: string, withinMs: number): Promise<ServiceLook> {
+  async #reportOn(service: string, withinMs: number): Promise<ServiceReport> {
     const { supervisor } = this.local;
     const current = () => this.local.instances().filter((one) => one.service === service && one.state !== "draining");
     const [programs, findings] = await Promise.all([

@@ -1,4 +1,4 @@
-/** The agent's methods with which a deploy looks at its result: part of `AgentMethods`. All texts may hold any character. */
+/** The agent's methods with which a deploy verifies its result: part of `AgentMethods`. All texts may hold any character. */
 
 import type { Finding } from "./findings_api.ts";
 
@@ -19,7 +19,7 @@ export interface CrashReport {
 }
 
 /** One service on one node. */
-export interface ServiceLook {
+export interface ServiceReport {
   service: string;
   crashes: CrashReport[];
   /** The uptime of the youngest instance that is up; null if none is. */
@@ -47,9 +47,9 @@ export interface SiteAnswer {
 }
 
 /** The methods of the service `nucleus` that a deploy calls at its end. */
-export interface LookApi {
+export interface VerificationApi {
   /** Reports on those of `services` that this node has, with the crashes of their present releases in the last `withinMs`. */
-  look(services: string[], withinMs: number): Promise<ServiceLook[]>; // @remote @idempotent
+  look(services: string[], withinMs: number): Promise<ServiceReport[]>; // @remote @idempotent
   /**
    * Sends one GET request to this node's gateway, without DNS. Throws FAILED_PRECONDITION for an address that no site
    * has or a closed listener, and DEADLINE_EXCEEDED if the site does not answer.
