@@ -28,9 +28,7 @@ const PI = fakeMember("pi");
 /** Each consumer's response to a finding that reaches it as those of `group` do. */
 function consequencesOf(finding: Finding, group: "state" | "kept" | "node"): object {
   const findings = group === "kept" ? [] : [finding];
-  const kept: KeptService[] = group === "kept"
-    ? [{ ...fakeKept({ pi: "up", vps: "up" }, [finding.text]), findings: [finding] }]
-    : [];
+  const kept: KeptService[] = group === "kept" ? [fakeKept({ pi: "up", vps: "up" }, [finding])] : [];
   const fleet = { services: kept, nodes: [], refused: {} } as unknown as FleetStatus;
   const value = { ...{ services: [] } as unknown as NodeStatus, findings };
   const cluster = clusterReport(fleet, [PI], [{ member: PI, value }], []);

@@ -1,5 +1,5 @@
 import type { Health } from "../../lib/service/agent_api/mod.ts";
-import { askFindings, withRule } from "../../lib/service/findings/mod.ts";
+import { withRule } from "../../lib/service/findings/mod.ts";
 import { answerMsOf, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, Deadline, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -73,7 +73,7 @@ async function askHealth(node: string | undefined): Promise<HealthReport> {
     try {
       const keptWarnings: string[] = [];
       const listing = keptOrWarn(agent, KEPT_MS_MAX + answerMs - ANSWER_MS_MAX, (line) => keptWarnings.push(line));
-      const asking = Promise.all([askFindings(agent), listing]);
+      const asking = Promise.all([agent.findings(), listing]);
       const report = nodeReport(...await deadline.within(asking, "asking the agent"));
       return { ...report, warnings: [...report.warnings, ...keptWarnings] };
     } finally {

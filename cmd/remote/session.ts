@@ -1,4 +1,4 @@
-import { CellError, hasReason, lacksCommand, toCellError, withReason } from "../../lib/base/mod.ts";
+import { CellError, hasReason, toCellError, withReason } from "../../lib/base/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
@@ -75,7 +75,8 @@ function startFailure(ssh: Ssh, failure: CellError): CellError {
   }
   // Scripts know this failure of --remote by the exit code 1.
   if (hasReason(failure, "no-terminal")) return new CellError("FAILED_PRECONDITION", failure.message);
-  if (!lacksCommand(failure, SERVER_COMMAND)) return failure;
+  // Only the output of the other machine's `cell` tells this.
+  if (!failure.message.includes(`no command "${SERVER_COMMAND}"`)) return failure;
   return withReason(unusable(ssh, `its cell is too old for --remote. Upgrade cell on ${ssh.host}`), {
     kind: "no-remote",
   });

@@ -8,7 +8,7 @@ import {
   type NodeAnswer,
   unlessTooOld,
 } from "../../lib/service/agent_client/mod.ts";
-import { askFindings, lineOf } from "../../lib/service/findings/mod.ts";
+import { lineOf } from "../../lib/service/findings/mod.ts";
 import type { Program } from "../command/command.ts";
 import { withStore } from "../store/kv/open_store.ts";
 import { say } from "../terminal/stderr.ts";
@@ -118,7 +118,7 @@ async function lastingLacks(members: readonly Member[]): Promise<Finding[]> {
 
 /** The findings about copies that are out of sync, of all nodes that answer. */
 async function lackingCopies(members: readonly Member[]): Promise<Finding[]> {
-  const answers = await askNodes(answeringMembers(members), askFindings);
+  const answers = await askNodes(answeringMembers(members), (agent) => agent.findings());
   return answers.flatMap(({ value }) => value?.filter(lacksCopies) ?? []);
 }
 

@@ -6,7 +6,6 @@
  * property of the error: both belong to the application, which may have a `reason` of its own.
  */
 import { CellError, type CellErrorOptions } from "./errors.ts";
-import { olderReason } from "./older_error_sentences.ts";
 import { markForFrameworks } from "./outage_response.ts";
 import type { Reason } from "./reason_kinds.ts";
 
@@ -26,9 +25,9 @@ export function withReason(error: CellError, reason: Reason | undefined): CellEr
   return error;
 }
 
-/** The reason of a thrown value, also if it came from an older version of Cell. An application's own error has none. */
+/** The reason of a thrown value. An application's own error has none. */
 export function reasonOf(thrown: unknown): Reason | undefined {
-  return thrown instanceof CellError ? reasons.get(thrown) ?? olderReason(thrown) : undefined;
+  return thrown instanceof CellError ? reasons.get(thrown) : undefined;
 }
 
 /** Whether a thrown value has a reason of this kind. */

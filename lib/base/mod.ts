@@ -85,13 +85,8 @@ export { sum } from "./sum.ts";
 export { hashText, mixBits } from "./text_hash.ts";
 export { KeyedBuckets } from "./keyed_buckets.ts";
 export { TokenBucket } from "./token_bucket.ts";
-export {
-  endingIn,
-  isUnknownProperty,
-  lacksCommand,
-  olderStanding,
-  withoutQuotedDetails,
-} from "./older_error_sentences.ts";
+export { endingIn } from "./process_ending.ts";
+export { withoutQuotedDetails } from "./quoted_details.ts";
 export { FAILURE_MARK, failureMark, OUTAGE_HEADER, OUTAGE_TEXT, outageResponse } from "./outage_response.ts";
 export { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.ts";

@@ -23,6 +23,11 @@ const ALLOWED: Readonly<Record<string, number>> = {
   "lib/package/bundler/run_bundler.ts": 2,
   "lib/package/unbundled/pack_tree.ts": 2,
   "lib/service/loader/import_error.ts": 2,
+  // The words of another `cell`, which come without a reason.
+  "cmd/remote/session.ts": 1,
+  "lib/service/agent_client/older_agents.ts": 1,
+  // The quotes in an application's own error.
+  "lib/base/quoted_details.ts": 1,
   // Only the layout of a text depends on it, mostly so that it says nothing twice.
   "cmd/call/invocation.ts": 1,
   "cmd/cli/parse_command.ts": 1,
@@ -42,8 +47,7 @@ test("the rule finds what it forbids", () => {
   expect('typeof message === "string"; message === ""'.match(SEARCH)).toBeNull();
 });
 
-test("only the file for older versions searches the message of one of Cell's errors", () => {
-  const found = SOURCES.filter((path) => path !== "lib/base/older_error_sentences.ts")
-    .map((path) => [path, read(path).match(SEARCH)?.length ?? 0] as const);
+test("only the listed files search the message of an error", () => {
+  const found = SOURCES.map((path) => [path, read(path).match(SEARCH)?.length ?? 0] as const);
   expect(found.filter(([path, count]) => count > (ALLOWED[path] ?? 0))).toEqual([]);
 });

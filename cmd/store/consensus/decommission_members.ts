@@ -1,10 +1,9 @@
 import { SECOND } from "../../../lib/base/mod.ts";
-import type { MemberStatus, StoreClient, StoreStatus } from "../../../lib/store/client/mod.ts";
+import type { MemberStanding, MemberStatus, StoreClient, StoreStatus } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { removeMember } from "./remove_member.ts";
 import { isOnNode } from "./resolve_member.ts";
-import { askStanding } from "../../../lib/store/identity/mod.ts";
 
 /** The timeout for asking other members whether a store exists. */
 const OTHERS_MS = 1 * SECOND;
@@ -23,7 +22,9 @@ export async function decommissionMembers(
     // If this node's member belongs to a store that another store has replaced, there is nothing to prepare: no client
     // uses it, and its data stays on disk.
     const isHere = ({ member = "" }: typeof status): boolean => isOnNode(member, { id: nodeId });
-    const standing = remaining === 0 && isHere(status) ? await askStanding(store.service) : undefined;
+    const standing = remaining === 0 && isHere(status)
+      ? await store.service.call("standing", []) as MemberStanding
+      : undefined;
     if (standing?.is_replaced && isHere(standing.status)) return;
     const members = await membersOf(store, status);
     const here = members.filter(({ member }) => isOnNode(member, { id: nodeId }));

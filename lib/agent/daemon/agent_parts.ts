@@ -122,11 +122,6 @@ export class AgentParts {
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }
 
-  /** How long a restart waits for a slow relayed call. The import is late, so that an idle agent stays small. */
-  async relayDrainLimitMs(): Promise<number> {
-    return (await import("../upgrade/mod.ts")).relayDrainLimitMs();
-  }
-
   #createImages(): NodeImages {
     return new NodeImages({
       command: this.options.imageCommand,

@@ -31,7 +31,6 @@ class World {
       backup: fake("backup"),
       history: fake("history", "begin", "end"),
       roleRenewal: fake("roles", "settle"),
-      relayDrainLimitMs: () => 0,
     };
     this.lifecycle = new Lifecycle(phasesOf(parts as unknown as AgentParts));
   }

@@ -6,6 +6,11 @@ import type { Phases } from "./lifecycle.ts";
 const LAST_RENEWAL_MS_MAX = 1 * SECOND;
 /** How long a new agent waits to renew inherited leases. After this time, their workers are drained anyway. */
 const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
+/**
+ * How long a restart waits for a slow relayed call. The whole drain takes up to 13 s more (`RelayTable.drain`), and must
+ * fit the guard's `OLD_AGENT_MS_MAX`.
+ */
+const RELAYED_CALLS_MS_MAX = 25 * SECOND;
 
 /**
  * Declares the order of the agent's parts. The agent starts and resumes from the first phase to the last; it pauses,
@@ -101,7 +106,7 @@ export function phasesOf(parts: AgentParts): Phases {
     requests: [
       // Relayed calls may take seconds, which must not be taken from the renewed leases.
       {
-        pause: async () => await cluster.network?.drainRelays(await parts.relayDrainLimitMs()),
+        pause: async () => await cluster.network?.drainRelays(RELAYED_CALLS_MS_MAX),
         resume: () => cluster.network?.resumeRelays(),
       },
       // However the agent ends, it first refuses further changes.

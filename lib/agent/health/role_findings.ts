@@ -2,7 +2,6 @@ import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import { ownerOf } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { Finding, InstanceStatus } from "../../service/agent_api/mod.ts";
-import { askRoleFindings } from "../../service/findings/mod.ts";
 import { openService } from "../../service/mod.ts";
 
 /** The name of the gateway's role, and its usual name as a service. */
@@ -44,6 +43,6 @@ async function ask(role: string, timeoutMs: number): Promise<Finding[]> {
   await using client = openService(role, { timeoutMs });
   // Skip a user's service that only has the role's name.
   if ((await client.schema()).role !== role) return [];
-  const findings = await askRoleFindings((method) => client.call(method, []));
+  const findings = await client.call("findings", []) as Finding[];
   return findings.map((finding) => ({ ...finding, service: finding.service ?? role }));
 }

@@ -4,13 +4,12 @@ import { CellError, holdsWithin, MINUTE, orElse, SECOND, toCellError } from "../
 import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
 import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
-import { findingOfOlderLine, healthOf } from "../../service/findings/mod.ts";
 import { Journal } from "../../service/history/mod.ts";
 import { isInMaintenance, OLD_AGENT_MS_MAX } from "./health_rules.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
 import { unitStartCommand } from "./systemd_unit.ts";
-import { hashOf, isUpgrading, previousPath, recordFailure, stagedPath, upgradeFile } from "./upgrade_files.ts";
+import { hashOf, previousPath, recordFailure, stagedPath, upgradeFile } from "./upgrade_files.ts";
 
 /** A service manager gets this long to start the agent again. */
 const MANAGER_MS_MAX = 20 * SECOND;
@@ -22,8 +21,6 @@ const RESTART_MS_MAX = OLD_AGENT_MS_MAX + 20 * SECOND;
  * a separate process.
  */
 interface Before extends Condition {
-  /** The findings as sentences. Steps may run in different versions, and cfcee229 reads and writes only these. */
-  readonly problems: readonly string[];
   /** The command that starts the agent's systemd unit, if it has one. */
   readonly unitStart?: string | undefined;
   /** Whether `cell up` has started the agent, so that no service manager starts it again. */
@@ -73,19 +70,13 @@ export async function beginAttempt(): Promise<void> {
   const unitStart = isDetached
     ? undefined
     : unitStartCommand(orElse(() => readFileSync(`/proc/${pid}/cgroup`, "utf8"), ""));
-  const { problems } = healthOf(condition.findings);
-  writeJson(upgradeFile("before.json"), { ...condition, problems, isDetached, unitStart } satisfies Before);
+  writeJson(upgradeFile("before.json"), { ...condition, isDetached, unitStart } satisfies Before);
   backUpState();
 }
 
 /** The services that were failing before the last upgrade. */
 export function failingBefore(): string[] {
   return jsonIfReadable(upgradeFile("before.json"), ({ failing }: Before) => [...failing]) ?? [];
-}
-
-/** Whether Cell 0.2.0 began the running upgrade. False if its files cannot be read. */
-export function isGuardedByOlderCell(): boolean {
-  return orElse(() => storedBefore().findings === undefined && isUpgrading(), false);
 }
 
 /**
@@ -172,11 +163,6 @@ function install(source: string, binary: string): void {
   syncPath(dirname(binary));
 }
 
-function storedBefore(): Omit<Before, "findings"> & Partial<Before> {
-  return JSON.parse(readFileSync(upgradeFile("before.json"), "utf8"));
-}
-
 function before(): Before {
-  const stored = storedBefore();
-  return { ...stored, findings: stored.findings ?? stored.problems.map(findingOfOlderLine) };
+  return JSON.parse(readFileSync(upgradeFile("before.json"), "utf8"));
 }

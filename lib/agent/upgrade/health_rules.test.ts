@@ -1,42 +1,44 @@
 import { expect, test } from "bun:test";
 import { HOUR, MINUTE, SECOND } from "../../base/mod.ts";
-import { findingOfOlderLine, lineOf } from "../../service/findings/mod.ts";
+import { ANY_NODE, type KnownFinding } from "../../service/findings/mod.ts";
 import { blockingFindings, failingServices, HealthDeadline, lacksNodes, settingsObstacle } from "./health_rules.ts";
 
-const WELL = { failing: [], problems: [] };
+/** The findings that count against an upgrade. */
+function counted(now: KnownFinding[], findings: KnownFinding[] = [], failing: string[] = []): unknown[] {
+  return blockingFindings(now, { failing, findings });
+}
 
-/** The lines of an older agent that count against an upgrade. */
-function newProblems(lines: string[], { failing, problems }: { failing: string[]; problems: string[] }): string[] {
-  const before = { failing, findings: problems.map(findingOfOlderLine) };
-  return blockingFindings(lines.map(findingOfOlderLine), before).map(lineOf);
+function found(code: KnownFinding["code"], service: string, rest: Partial<KnownFinding> = {}): KnownFinding {
+  return { code, service, text: "lorem", ...rest };
 }
 
 test("a further missing copy counts against a binary, and a copy that has returned does not", () => {
-  const one = ["db: its data has 1 of 3 copies"];
-  const two = ["db: its data has 2 of 3 copies"];
-  expect(newProblems(one, { failing: [], problems: two })).toEqual(one);
-  expect(newProblems(two, { failing: [], problems: one })).toEqual([]);
+  const many = [found("copies-missing", "db", { missing: 2 })];
+  const few = [found("copies-missing", "db", { missing: 1 })];
+  expect(counted(many, few)).toEqual(many);
+  expect(counted(few, many)).toEqual([]);
 });
 
 test.each([
-  "gateway: public is off: the port is in use",
-  "consensus: no majority: 1 of 3 members answers",
-  "shop: port 8080, which the instance before had, is open no more. See: cell logs shop",
-  "orders: its data has 2 of 3 copies: ann is behind",
-])("%s: counts against a binary only if it is new", (line) => {
-  expect(newProblems([line], WELL)).toEqual([line]);
-  expect(newProblems([`${line}, in other words`], { failing: [], problems: [line] })).toEqual([]);
+  found("listener-closed", "gateway", { subject: "public" }),
+  found("store-no-majority", "consensus"),
+  found("port-lost", "shop", { subject: "port 8080" }),
+  found("copies-missing", "orders", { missing: 1 }),
+])("$code counts against a binary only if it is new", (finding) => {
+  expect(counted([finding])).toEqual([finding]);
+  expect(counted([{ ...finding, text: "in other words" }], [finding])).toEqual([]);
 });
 
 test("another listener that is off is a new problem, and a dead letter is none", () => {
-  const before = { failing: [], problems: ["gateway: http is off: in use"] };
-  const now = [...before.problems, "gateway: public is off: in use", "shop: shop.take has dead letters: 1"];
-  expect(newProblems(now, before)).toEqual([now[1]!]);
+  const before = [found("listener-closed", "gateway", { subject: "http" })];
+  const now = [...before, found("listener-closed", "gateway", { subject: "public" }), found("dead-letters", "shop")];
+  expect(counted(now, before)).toEqual([now[1]]);
 });
 
 test("a service that was failing before does not count, and another one does", () => {
-  const lines = ["preview is down, 0 of 1 up", "preview@7 is crash-looping", "shop@1 fails its health check: 500"];
-  expect(newProblems(lines, { failing: ["preview"], problems: [] })).toEqual([lines[2]!]);
+  const other = found("health-check-failing", "shop");
+  const now = [found("service-down", "preview"), found("instance-crash-looping", "preview"), other];
+  expect(counted(now, [], ["preview"])).toEqual([other]);
 });
 
 test("a slow start moves the deadline to three minutes at most, and a crash loop does not move it", () => {
@@ -68,10 +70,11 @@ test("a service fails if it is down or between two crashes, and not if it starts
     { service: "loops", state: "up", restarts: 9, uptimeMs: 1 },
     { service: "old", state: "up", restarts: 9, uptimeMs: HOUR },
   ] as const;
-  expect(failingServices(services, instances, ["down is down", "new is starting"].map(findingOfOlderLine))).toEqual([
-    "down",
-    "loops",
-  ]);
+  expect(failingServices(services, instances, [found("service-down", "down"), found("service-starting", "new")]))
+    .toEqual([
+      "down",
+      "loops",
+    ]);
 });
 
 test("a site in maintenance does not count against an upgrade", () => {
@@ -86,10 +89,10 @@ test("a refused setting keeps an upgrade from beginning, and another warning doe
 });
 
 test.each([
-  ["no other node can take one", true],
-  ["bob is unreachable", true],
-  ["ann is unreachable", false],
-  ["ann is catching up, bob is unreachable", false],
-])("without bob, whether no wait can bring the copies if %s", (why, isFutile) => {
-  expect(lacksNodes(findingOfOlderLine(`db: its data has 1 of 3 copies: ${why}`), ["bob"])).toBe(isFutile);
+  [[ANY_NODE], true],
+  [["bob"], true],
+  [["ann"], false],
+  [["ann", "bob"], false],
+])("without bob, whether no wait can bring the copies that %j lack", (causedBy, isFutile) => {
+  expect(lacksNodes(found("copies-missing", "db", { causedBy }), ["bob"])).toBe(isFutile);
 });

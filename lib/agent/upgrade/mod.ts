@@ -7,7 +7,6 @@
  * to a node behind NAT. Also rejected: restoring a whole backup, which would lose what users have written since.
  */
 export { type Build, checkBuild } from "./builds.ts";
-export { relayDrainLimitMs } from "./drain_limit.ts";
 export { agentBinary, beginAttempt, failingBefore, putBack, switchOver, upgradeNode } from "./guard.ts";
 export { agentPid } from "./node_health.ts";
 export {

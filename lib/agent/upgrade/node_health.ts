@@ -2,7 +2,7 @@ import { CellError, holdsWithin, MS, pollWithin, SECOND, toCellError } from "../
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";
-import { askFindings, lineOf } from "../../service/findings/mod.ts";
+import { lineOf } from "../../service/findings/mod.ts";
 import {
   type Baseline,
   blockingFindings,
@@ -48,7 +48,7 @@ export async function readCondition(): Promise<Condition> {
   const look = async (): Promise<{ starting: { service: string }[]; problem: string | undefined }> => {
     const { services } = await agent.status();
     const instances = await agent.instances();
-    const findings = await askFindings(agent);
+    const findings = await agent.findings();
     for (const service of failingServices(services, instances, findings)) failing.add(service);
     for (const finding of findings) seen.set(lineOf(finding), finding);
     isInStore ||= await store.problem(instances) === undefined;
@@ -109,7 +109,7 @@ async function findProblem(
   deadline.observe(instances, performance.now());
   if (before.hasPeers && !await seesPeers(agent)) return "it sees no other node";
   // Data that has come to this node meanwhile may ask for more copies than the cluster has nodes.
-  const findings = (await askFindings(agent)).filter((one) => one.code !== "copies-missing" || !lacksNodes(one));
+  const findings = (await agent.findings()).filter((one) => one.code !== "copies-missing" || !lacksNodes(one));
   const problems = blockingFindings(findings, before).map(lineOf);
   if (problems.length > 0) return problems.join("; ");
   const starting = instances.find(({ service, state }) => state === "starting" && !before.failing.includes(service));

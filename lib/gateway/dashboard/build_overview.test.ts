@@ -5,7 +5,6 @@ import { type FakeCalls, fakeReading, withoutBuckets } from "../../service/inspe
 import type { NodeReport } from "../poller/mod.ts";
 import { NodeReportTracker } from "../poller/node_report_tracker.ts";
 import { fakeKept, fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
-import { findingOfOlderLine } from "../../service/findings/mod.ts";
 import { buildOverview } from "./build_overview.ts";
 import type { Overview } from "./overview_types.ts";
 
@@ -132,7 +131,10 @@ test("a service is slow against its own past only", () => {
 test("an instance that crashes is told with its error, and one that came back for a minute", () => {
   const looping = (): NodeReport => ({
     ...fakeReport([fakeReading({})], { state: "crash-looping", reason: "exited", restarts: 3 }),
-    findings: ["hello is down, 0 of 1 up", "hello@1 is crash-looping: exited: no key"].map(findingOfOlderLine),
+    findings: [
+      { code: "service-down", service: "hello", text: "hello is down, 0 of 1 up" },
+      { code: "instance-crash-looping", service: "hello", subject: "hello@1", reason: "exited: no key", text: "loops" },
+    ],
     readings: [],
   });
   const scene = new Scene().run(2, { pi: IDLE, vps: IDLE }).run(1, { pi: IDLE, vps: looping });
@@ -166,7 +168,7 @@ test("a node that goes is silent first, then failed with the services that it ra
 
 test("a node that is not managed from here is no trouble, and a full disk is one", () => {
   const scene = new Scene().run(3, {
-    pi: (second) => ({ ...WELL(second), findings: ["the disk of /x is full"].map(findingOfOlderLine) }),
+    pi: (second) => ({ ...WELL(second), findings: [{ code: "disk-full", text: "the disk of /x is full" }] }),
   });
   scene.surveys.vps.onError(new CellError("PERMISSION_DENIED", "no"));
   expect(scene.troubles()).toEqual(["bad: node has a problem [pi] the disk of /x is full"]);
@@ -175,13 +177,19 @@ test("a node that is not managed from here is no trouble, and a full disk is one
 
 test("a roll-out for which no node fits is a trouble", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: WELL });
-  scene.kept = [{ ...fakeKept({}, ["no node fits: pi has no python3"]), isRollingOut: true }];
+  scene.kept = [{
+    ...fakeKept({}, [{ code: "no-node-fits", text: "no node fits: pi has no python3" }]),
+    isRollingOut: true,
+  }];
   expect(scene.troubles()).toEqual(["bad: hello misses 2 of 2 replicas [] no node fits: pi has no python3"]);
 });
 
 test("a long migration or move is no trouble while all replicas answer", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: WELL });
-  const starting = fakeKept({ pi: "up", vps: "starting" }, ["vps is starting: before_release runs"]);
+  const starting = fakeKept({ pi: "up", vps: "starting" }, [{
+    code: "replica-starting",
+    text: "vps is starting: before_release runs",
+  }]);
   scene.kept = [{ ...starting, up: 2 }];
   expect(scene.troubles()).toEqual([]);
   scene.kept = [starting];
@@ -192,10 +200,15 @@ test("a long migration or move is no trouble while all replicas answer", () => {
 test("a kept service misses the replicas of a failed node until they are replaced", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: WELL });
   scene.vpsState = "failed";
-  scene.kept = [fakeKept({ pi: "up", vps: "missing" }, ["vps is missing, replaced in 12 s"])];
+  scene.kept = [
+    fakeKept({ pi: "up", vps: "missing" }, [{ code: "replica-missing", text: "vps is missing, replaced in 12 s" }]),
+  ];
   expect(scene.troubles()[1]).toBe("bad: hello misses 1 of 2 replicas [vps] vps is missing, replaced in 12 s");
   expect(scene.overview().services[0]).toMatchObject({ level: "bad", up: 1, wanted: 2, keep: "2" });
-  scene.kept = [{ ...fakeKept({ pi: "up" }, ["release 1 rolls out"]), isRollingOut: true }];
+  scene.kept = [{
+    ...fakeKept({ pi: "up" }, [{ code: "rolling-out", text: "release 1 rolls out" }]),
+    isRollingOut: true,
+  }];
   expect(scene.overview().services[0]).toMatchObject({
     level: "ok",
     places: [{ node: "pi" }],
@@ -205,10 +218,10 @@ test("a kept service misses the replicas of a failed node until they are replace
 
 test("the warnings of a kept service are shown, and dead letters belong to their service on any node", () => {
   const findings = [
-    "hello: its run has failed",
-    "hello: with min_copies = 1, it answers writes that only one node has",
-    "mail: mail.send has dead letters: 2 on this node",
-  ].map(findingOfOlderLine);
+    { code: "schedule-failed", service: "hello", text: "its run has failed" },
+    { code: "single-copy-writes", service: "hello", text: "it answers writes that only one node has" },
+    { code: "dead-letters", service: "mail", text: "mail.send has dead letters: 2 on this node" },
+  ];
   const scene = new Scene().run(3, { pi: WELL, vps: (second) => ({ ...WELL(second), findings }) });
   scene.kept = [fakeKept({ pi: "up", vps: "up" }, [])];
   expect(scene.troubles()).toEqual([
@@ -221,8 +234,8 @@ test("a follower's note is a warning of its service, and writes that fail are a 
   const note = "files that differed from the owner's are in /x";
   const outage = "writes fail, because 1 of 2 is in sync";
   const scene = new Scene().run(3, {
-    pi: (second) => ({ ...WELL(second), findings: [`hello: ${outage}`].map(findingOfOlderLine) }),
-    vps: (second) => ({ ...WELL(second), findings: [`notes: ${note}`].map(findingOfOlderLine) }),
+    pi: (second) => ({ ...WELL(second), findings: [{ code: "writes-failing", service: "hello", text: outage }] }),
+    vps: (second) => ({ ...WELL(second), findings: [{ code: "files-set-aside", service: "notes", text: note }] }),
   });
   expect(scene.troubles()).toEqual([
     `bad: hello has a problem [pi] ${outage}`,
@@ -233,10 +246,10 @@ test("a follower's note is a warning of its service, and writes that fail are a 
 test("a viewer learns nothing of the services that the token is not for", () => {
   const secret = (second: number) => ({
     ...busy({ INTERNAL: { 15: 7 } }, "secret@1")(second),
-    findings: ["secret: port 80 is closed"].map(findingOfOlderLine),
+    findings: [{ code: "port-lost", service: "secret", text: "port 80 is closed" }],
   });
   const scene = new Scene().run(3, { pi: WELL, vps: secret });
-  scene.kept = [{ ...fakeKept({}, ["no node fits"]), name: "secret" }];
+  scene.kept = [{ ...fakeKept({}, [{ code: "no-node-fits", text: "no node fits" }]), name: "secret" }];
   for (const state of ["alive", "failed"] as const) {
     scene.vpsState = state;
     const overview = scene.overview((service) => service === "hello");

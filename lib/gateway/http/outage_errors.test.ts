@@ -1,15 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, type Code, unserved, withReason } from "../../base/mod.ts";
 import { EMPTY_GRANT } from "../access/mod.ts";
-import { errorResponse } from "../http_mapping/mod.ts";
 import { nestedError, unstartedError } from "./outage_errors.ts";
-
-test("a visitor gets 503 and no node's name while a method's exactly-one callee has no instance", async () => {
-  const message = "notes is kept as exactly-one, and no instance runs: release 2 rolls out; ann is starting";
-  const response = errorResponse(nestedError(new CellError("FAILED_PRECONDITION", message), EMPTY_GRANT));
-  expect(response.status).toBe(503);
-  expect(await response.text()).not.toContain("ann");
-});
 
 const PLAIN = { code: "UNAVAILABLE", message: "a service that the method needs is not available", data: undefined };
 
@@ -26,21 +18,18 @@ test.each<Code>(["NOT_FOUND", "FAILED_PRECONDITION", "DEADLINE_EXCEEDED", "UNAUT
   },
 );
 
-test.each<[Code, string, unknown]>([
-  ["NOT_FOUND", "no service named notes is running here. If it was deployed, cell up brings it back.", {}],
-  ["NOT_FOUND", "no service named notes is deployed here. No other node of the cluster has it either.", {}],
-  ["NOT_FOUND", "notes was removed", {}],
-  ["UNAVAILABLE", "notes is deployed on attic, which is away", { reason: "silent nodes" }],
-  ["UNAVAILABLE", "notes is starting on attic", {}],
-  ["UNAVAILABLE", "connecting to 10.0.0.2:7946: refused", { errno: "ECONNREFUSED" }],
-  ["UNAVAILABLE", "the connection to notes was lost: it was closed (node attic)", undefined],
-  ["UNAVAILABLE", "the latest writes of notes may not have been copied: attic is unreachable", undefined],
-  ["UNAVAILABLE", "no majority: 1 of 3 members answers. Start the others", undefined],
-  ["DEADLINE_EXCEEDED", "calling notes.count: no instance within 30s. attic is silent", {}],
-  ["FAILED_PRECONDITION", "notes is stopped on node attic: cell restart notes", {}],
-  ["FAILED_PRECONDITION", "notes: exited with code 1", { service: "notes", lines: ["secret"] }],
-])("an older worker's outage is a plain 503: %s %s", (code, message, data) => {
-  expect(nestedError(new CellError(code, message, { data }), EMPTY_GRANT)).toMatchObject(PLAIN);
+test.each([
+  "no service named notes is deployed here. attic has not either.",
+  "notes is deployed on attic, which is away",
+  "connecting to node attic: refused",
+  "the latest writes of notes may not have been copied: attic is unreachable",
+  "no majority: 1 of 3 members answers. Start attic",
+  "calling notes.count: no instance within 30s. attic is silent",
+  "notes is stopped on node attic: cell restart notes",
+  "notes is kept as exactly-one, and no instance runs: attic is starting",
+  "notes: exited with code 1\nThe last lines of notes@1:\n  attic",
+])("a visitor does not read the details that an application has copied from %j", (message) => {
+  expect(nestedError(new CellError("ABORTED", `no sale: ${message}`), EMPTY_GRANT).message).not.toContain("attic");
 });
 
 test.each<[Code, string, unknown]>([

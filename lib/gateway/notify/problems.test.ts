@@ -62,11 +62,10 @@ test("what follows from an outage is a detail of it, and a crash elsewhere is no
   expect(problemsOf(troublesAfter("suspect", WELL))).toMatchObject([{ key: "node pi", level: "outage" }]);
 });
 
-test("a finding stays the same problem when its text changes, and knows its key of cfcee229", () => {
+test("a finding stays the same problem when its text changes", () => {
   const problemFor = (text: string) => problemsOf(reported({ code: "disk-full", subject: "/sd1", text }))[0]!;
-  const { key, older } = problemFor("the disk of /sd1 is full: 3 MiB free");
+  const { key } = problemFor("the disk of /sd1 is full: 3 MiB free");
   expect(problemFor("no room is left").key).toBe(key);
-  expect(older?.key).toBe("node pi: the disk of /sd is full");
 });
 
 test("findings whose subjects differ only in a digit are two problems", () => {

@@ -1,6 +1,6 @@
 import { MINUTE, shortened } from "../../base/mod.ts";
 import type { Trouble } from "../dashboard/mod.ts";
-import { ANY_NODE, type FindingCode, olderTopicOf, ruleOf } from "../../service/findings/mod.ts";
+import { ANY_NODE, type FindingCode, ruleOf } from "../../service/findings/mod.ts";
 import type { Problem } from "./core/mod.ts";
 
 /** The maximum number of problems. With `TITLE_LENGTH_MAX`, it bounds the state that the nodes exchange. */
@@ -90,19 +90,17 @@ export class ProblemFinder {
  */
 function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Trouble[]>): Problem[] {
   const problems = (byCause.get(undefined) ?? []).map((trouble): Problem => {
-    const { nodes, detail, isReported, subject } = trouble;
+    const { nodes, detail } = trouble;
     const effects = isOutage(trouble) ? byCause.get(nodes[0]) ?? [] : [];
     const title = titleOf(trouble);
     return {
       key: keyOf(trouble),
-      ...isReported && { older: { key: olderKeyOf(trouble), subject, node: ownNodeOf(trouble) } },
       level: isOutage(trouble) ? "outage" : ruleOf(trouble).severity === "past" ? "past" : trouble.level,
       isStarting: trouble.isStarting,
       nodes,
       title,
       details: [...detail === null || title.includes(detail) ? [] : [detail], ...effects.map(titleOf)],
-      hides: effects.filter((one) => !one.nodes.includes(nodes[0]!))
-        .flatMap((one) => one.isReported ? [keyOf(one), olderKeyOf(one)] : keyOf(one)),
+      hides: effects.filter((one) => !one.nodes.includes(nodes[0]!)).map(keyOf),
     };
   }).sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
   return [...Map.groupBy(problems, ({ key }) => key).values()].slice(0, PROBLEMS_MAX).map(([worst, ...others]) => ({
@@ -158,10 +156,6 @@ function keyOf(trouble: Trouble): string {
 /** The node of a finding that is posted for each node. */
 function ownNodeOf(trouble: Trouble): string | undefined {
   return ruleOf(trouble).isPerNode && trouble.nodes[0];
-}
-
-function olderKeyOf(trouble: Trouble): string {
-  return `${nameOf(trouble)}: ${olderTopicOf(trouble.detail ?? "")}`;
 }
 
 function nameOf({ service, nodes }: Trouble): string {

@@ -8,7 +8,6 @@ import type {
 import { toCellError } from "../../base/mod.ts";
 import { readProcesses } from "../../service/inspect/mod.ts";
 import { takeFinalCounters } from "../../service/mod.ts";
-import { askFindings } from "../../service/findings/mod.ts";
 
 /** The part of a report that a node's agent gives. */
 export interface Deployed {
@@ -31,12 +30,12 @@ export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], finding
  */
 export type ReportDetail = "full" | "counts";
 
-/** Asks an agent of any version for its services, instances and findings. */
+/** Asks an agent for its services, instances and findings. */
 export async function askDeployed(agent: AgentMethods, detail: ReportDetail): Promise<Deployed> {
   const [{ services }, instances, findings] = await Promise.all([
     agent.status(),
     agent.instances(),
-    detail === "full" ? askFindings(agent) : [],
+    detail === "full" ? agent.findings() : [],
   ]);
   return { services, instances, findings };
 }

@@ -72,8 +72,3 @@ test("a reason loses a service that is no name, because it is passed on and reme
     expect(reasonOf(error)).toEqual({ kind: "unserved" });
   }
 });
-
-test("the frame of an older server that lacks a method gets its reason", () => {
-  const frame = { code: "NOT_FOUND", message: "consensus has no method standing.", data: { started: false } };
-  expect(reasonOf(read(encode(frame)))).toEqual({ kind: "no-method", service: "consensus" });
-});

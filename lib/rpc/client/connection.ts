@@ -423,11 +423,9 @@ export class ClientConnection implements CallConnection, LinkReceiver, KeepAlive
    */
   private onRelayStopping(why: CellError): void {
     if (this.isClosed) return;
-    this.drain(
-      new CellError("UNAVAILABLE", `the connection to ${this.owner.service} is closing: ${why.message}`, {
-        cause: why,
-      }),
-    );
+    const { service } = this.owner;
+    const message = `the connection to ${service} is closing: ${why.message}`;
+    this.drain(unserved(new CellError("UNAVAILABLE", message, { cause: why }), service));
     if (!this.isBusy) this.link.close();
   }
 

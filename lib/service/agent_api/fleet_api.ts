@@ -179,7 +179,7 @@ export interface KeptService {
    * s".
    */
   problems: string[];
-  /** The `problems` with their codes. Absent if there are none, or if the agent is too old: see `keptFindings`. */
+  /** The `problems` with their codes. Absent if there are none. */
   findings?: Finding[];
   /** Notices that are not failures: a conflict, an undone release, a replacement that started without data. */
   notes: string[];

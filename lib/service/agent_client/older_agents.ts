@@ -1,4 +1,4 @@
-import { CellError, hasReason, isUnknownProperty, notStartedError, toCellError } from "../../base/mod.ts";
+import { CellError, hasReason, notStartedError, toCellError } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 
 /** Whether an error says that the agent is of an earlier version, which lacks the method that was called. */
@@ -29,6 +29,8 @@ export function ignoreOlderServer(error: unknown): undefined {
 export function lacksOnlyUnusedProperties(error: unknown, args: readonly unknown[]): boolean {
   const { reason, started, changes = [] } = (error instanceof CellError && error.data || {}) as Partial<GeneRefusal>;
   const breaking = changes.filter(({ compatible }) => !compatible);
+  // A change has no code on the wire.
+  const isUnknownProperty = ({ message }: Change): boolean => message.startsWith("callers send a property that");
   if (reason !== "gene" || started !== false || breaking.length === 0 || !breaking.every(isUnknownProperty)) {
     return false;
   }

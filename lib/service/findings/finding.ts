@@ -1,4 +1,4 @@
-import type { Finding, Health } from "../agent_api/mod.ts";
+import type { Finding, Health, KeptService } from "../agent_api/mod.ts";
 import { NETWORK_RULES } from "./node_rules.ts";
 import type { FindingRule } from "./rule.ts";
 import { FINDING_RULES, type FindingCode } from "./table.ts";
@@ -27,10 +27,15 @@ export function ruleOf(
   };
 }
 
-/** Adds the consequences to a finding, for readers without its row: older versions, and scripts. */
+/** Adds the consequences to a finding, for readers without its row: other versions, and scripts. */
 export function withRule(finding: Finding): Finding {
   const { severity, fails } = ruleOf(finding);
   return { ...finding, severity, ...fails && { fails } };
+}
+
+/** The findings that the scheduler has about a service, each with the service's name. */
+export function keptFindings({ name, findings = [] }: Pick<KeptService, "name" | "findings">): Finding[] {
+  return findings.map((finding) => ({ ...finding, service: name }));
 }
 
 /** The line of `cell health` for a finding. */

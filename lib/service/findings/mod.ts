@@ -8,16 +8,22 @@
  * **Code, service and subject identify a finding.** So a subject must stay the same while the fault lasts, and figures
  * belong in the text.
  *
- * **Versions differ.** A finding travels with its severity, which a reader uses only if it lacks the row. Agents and
- * roles up to cfcee229 send sentences, and `older_sentences.ts` alone gives those their codes.
+ * **Versions differ.** A finding travels with its severity, which a reader uses only if it lacks the row.
  *
  * Most sources import only types from here, so a worker does not load the table.
  */
-export { ANY_NODE, healthOf, isInHealth, type KnownFinding, lineOf, ruleOf, withRule } from "./finding.ts";
+export {
+  ANY_NODE,
+  healthOf,
+  isInHealth,
+  keptFindings,
+  type KnownFinding,
+  lineOf,
+  ruleOf,
+  withRule,
+} from "./finding.ts";
 export { CLUSTER_RULES, DASHBOARD_RULES, PLACEMENT_RULES } from "./cluster_rules.ts";
 export { DEPLOY_RULES } from "./deploy_rules.ts";
 export { NETWORK_RULES, NODE_RULES, STATE_RULES } from "./node_rules.ts";
 export type { FindingRule, Rules } from "./rule.ts";
 export { FINDING_RULES, type FindingCode } from "./table.ts";
-export { askFindings, askOlderAgent, askRoleFindings, keptFindings } from "./ask_findings.ts";
-export { findingOfOlderLine, olderTopicOf } from "./older_sentences.ts";

@@ -6,14 +6,6 @@ import type { Position } from "../../raft/mod.ts";
  */
 const UNDECIDED_MAX = 1_000_000;
 
-/**
- * The warning in which a member without a leader says where its log ends. `cell consensus recover` of other releases parses it, so
- * keep its words.
- */
-export function describeLogEnd({ index, term }: Position): string {
-  return `this member's log ends with entry ${index} of term ${term}`;
-}
-
 /** Whether a log that ends at `a` is ahead of one that ends at `b`, by the rule of Raft's elections. */
 export function isLonger(a: Position, b: Position): boolean {
   const isIndexDecisive = a.term === b.term || Math.abs(a.index - b.index) > UNDECIDED_MAX;

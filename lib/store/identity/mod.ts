@@ -13,8 +13,7 @@
  */
 export { chosenGroup, isRecoveryOf, isSuccessor, newGroupName, successorGroupName } from "./group_name.ts";
 export { isRecentSuccessor, knownRevision, noteRevision, successorRevision } from "./known_revision.ts";
-export { askStanding } from "./ask_standing.ts";
-export { describeLogEnd, isLonger } from "./log_end.ts";
+export { isLonger } from "./log_end.ts";
 export * from "./local_agent_queries.ts";
 export { hasMemberLog, MemberFolder, memberFolders, restoredFolders, switchStore } from "./member_folder.ts";
 export { locationOfMember, newMemberName, nodeOfMember } from "./member_name.ts";

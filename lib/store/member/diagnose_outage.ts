@@ -18,7 +18,6 @@ export function diagnoseOutage(
   const reached = voters.filter((voter) => voter === id || isReached(voter));
   const found = `${reached.length} of ${voters.length} members ${reached.length === 1 ? "answers" : "answer"}`;
   if (lacksMajority(id, configuration, isReached)) {
-    // Older versions of Cell read the first words.
     return `no majority: ${found}. The others are ${NOT_REACHABLE}, and may still run. Check those machines; ` +
       "cell members shows which nodes this one hears. If they are gone for good, see cell help guide store-members";
   }

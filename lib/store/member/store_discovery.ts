@@ -21,15 +21,9 @@ import type { MemberLinks } from "./member_links.ts";
 import type { WholeStore } from "../replica/mod.ts";
 import { readRestored, wasOnOneMachine } from "./restored_backup.ts";
 
-/**
- * The status message of a member that has no data and has found no store. Do not change it: commands of other Cell
- * versions compare the exact text.
- */
+/** The status message of a member that has no data and has found no store. */
 export const NO_STORE = "there is no store yet: cell deploy consensus founds it";
-/**
- * The status message of a member on whose machine a snapshot restore was interrupted. Do not change it: commands of
- * other Cell versions compare the exact text.
- */
+/** The status message of a member on whose machine a snapshot restore was interrupted. */
 export const INTERRUPTED_RESTORE = "the restore of a snapshot was not finished. Run it again: " +
   "cell consensus snapshot restore FILE";
 const WAITS_FOR_OTHERS = "this member came back from a backup, and waits for the others of its store. " +

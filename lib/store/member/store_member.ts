@@ -1,4 +1,4 @@
-import { CellError, holdsWithin, Notifier, SECOND } from "../../base/mod.ts";
+import { CellError, holdsWithin, Notifier, SECOND, withReason } from "../../base/mod.ts";
 import { type KeyValueStore, OWNER_SHARE } from "../kv/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import { clusterId, restoredFolders, successorGroupName, successorRevision } from "../identity/mod.ts";
@@ -46,8 +46,7 @@ export class StoreMember {
     this.commands = new CommandSubmitter(() => this.replica, {
       submit: (leader, submission) => this.links.submit(leader, submission),
       keepAlive: (leader, leases) => this.links.call(leader, "keep_leases", leases) as Promise<number[]>,
-      diagnosis: () => this.diagnosis(),
-      lacksMajority: () => this.#lacksMajority(),
+      outage: (outcome) => this.outage(`${this.diagnosis()}; ${outcome}`),
       isLedElsewhere: () => this.#isLedElsewhere,
     });
     const { commands, links, conflicts } = this;
@@ -235,7 +234,7 @@ export class StoreMember {
       ? this.diagnosis()
       : undefined;
     if (diagnosis === undefined) return;
-    throw new CellError("UNAVAILABLE", `${diagnosis}; watch on another member, from the next revision on`);
+    throw this.outage(`${diagnosis}; watch on another member, from the next revision on`);
   }
 
   /** How many members this machine runs. */
@@ -259,6 +258,12 @@ export class StoreMember {
     if (failure !== undefined) return failure.message;
     if (replica === undefined) return group === undefined ? discoveryDiagnosis : "this member is opening its log";
     return diagnoseOutage(id!, replica.status(), (member) => this.links.isAnswering(member));
+  }
+
+  /** Returns the error for a call that the store cannot answer. It has the reason "no-majority" if that is the cause. */
+  outage(message: string): CellError {
+    const error = new CellError("UNAVAILABLE", message);
+    return this.#lacksMajority() ? withReason(error, { kind: "no-majority" }) : error;
   }
 
   /** See `findings` in `role_api.ts`. */

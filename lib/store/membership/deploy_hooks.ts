@@ -5,7 +5,6 @@ import { dataDirectory } from "../../host/home/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import {
-  askStanding,
   hasHeardCluster,
   hasMemberLog,
   isAlone,
@@ -55,7 +54,10 @@ export async function settleStore(service: string, instances: number): Promise<s
   await using client = await connectService(service);
   const hasBegunEmpty = await found(service, () => client.call("found", []));
   const members = () => client.call("members", []) as Promise<Api.MemberStatus[]>;
-  const warnings = await settledWarnings({ members, standing: () => askStanding(client) }, instances);
+  const warnings = await settledWarnings({
+    members,
+    standing: () => client.call("standing", []) as Promise<Api.MemberStanding>,
+  }, instances);
   const { member, revision, bytes } = await client.call("status", []) as Api.StoreStatus;
   if (member !== undefined) noteRevision(service, revision);
   // Also detect an empty store that this deploy did not found explicitly, because the member on a standalone machine

@@ -2,7 +2,7 @@ import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base
 import { type Change, type Configuration, DEFAULTS, isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
 import { answerByMs, callerName, INTERRUPTED_RESTORE, NO_STORE, type StoreMember } from "../member/mod.ts";
 import { assertAbleToLead, assertMajorityWithout } from "./change_preconditions.ts";
-import { describeLogEnd, hasLeftCluster, locationOfMember, nodeOfMember, nodes } from "../identity/mod.ts";
+import { hasLeftCluster, locationOfMember, nodeOfMember, nodes } from "../identity/mod.ts";
 import { placementWarnings } from "./placement_warnings.ts";
 import type { Replica } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
@@ -27,7 +27,7 @@ export class GroupMembership {
     const { member } = this;
     if (!member.hasReplica) {
       const none = { term: 0, revision: 0, bytes: 0, bytes_max: 0, leases: 0, commit_index: 0, applied_index: 0 };
-      return { state: "waiting", ...none, warnings: this.#outageWarnings() };
+      return { state: "waiting", ...none, warnings: [this.#outageWarning()] };
     }
     const { store } = member.replica;
     const status = member.replica.status();
@@ -43,7 +43,7 @@ export class GroupMembership {
       leases: store.leases.size,
       commit_index: commitIndex,
       applied_index: appliedIndex,
-      warnings: leaderId === undefined ? this.#outageWarnings() : this.#warningsOf(configuration),
+      warnings: leaderId === undefined ? [this.#outageWarning()] : this.#warningsOf(configuration),
     };
   }
 
@@ -252,7 +252,7 @@ export class GroupMembership {
 
   async #until(isDone: () => boolean | Promise<boolean>, attempt: string): Promise<void> {
     if (await holdsWithin(answerByMs() - performance.now(), isDone)) return;
-    throw new CellError("UNAVAILABLE", `${attempt}: ${this.member.diagnosis()}`);
+    throw this.member.outage(`${attempt}: ${this.member.diagnosis()}`);
   }
 
   /**
@@ -270,7 +270,7 @@ export class GroupMembership {
       const isAgain = attempts++ > 0;
       const { replica, links } = this.member;
       if (replica.isLeader) return await act(replica, isAgain);
-      if (replica.leaderId === undefined) throw new CellError("UNAVAILABLE", this.member.diagnosis());
+      if (replica.leaderId === undefined) throw this.member.outage(this.member.diagnosis());
       await links.call(replica.leaderId, method, argument);
     };
     // An error of `member.replica` means that this member has no log to wait with.
@@ -279,14 +279,13 @@ export class GroupMembership {
     await retryWithin(untilMs - RETRY_MS - performance.now(), attempt, isTransient, { intervalMs: RETRY_MS });
   }
 
-  #outageWarnings(): string[] {
-    const { logEnd, conflicts } = this.member;
-    if (conflicts.isReplaced) return [conflicts.warning!];
-    return [this.member.diagnosis(), ...(logEnd === undefined ? [] : [describeLogEnd(logEnd)])];
-  }
-
   #silentAmong(voters: readonly string[]): string[] {
     return voters.filter((id) => id !== this.member.id && !this.member.links.isAnswering(id));
+  }
+
+  #outageWarning(): string {
+    const { conflicts } = this.member;
+    return conflicts.isReplaced ? conflicts.warning! : this.member.diagnosis();
   }
 
   #warningsOf({ voters }: Configuration): string[] {

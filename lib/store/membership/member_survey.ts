@@ -3,7 +3,7 @@ import type { Position } from "../../raft/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
-import { askStanding, isLonger } from "../identity/mod.ts";
+import { isLonger } from "../identity/mod.ts";
 import type * as Api from "../role_api.ts";
 
 /** A member that takes longer to connect and to answer counts as silent. */
@@ -73,12 +73,11 @@ export class MemberSurvey implements AsyncDisposable {
   async #ask(endpoint: Endpoint): Promise<MemberReport> {
     let client = await this.#dial(endpoint);
     const connect = async (): Promise<RpcClient> => client.draining ? client = await this.#dial(endpoint) : client;
-    const standing = await askStanding(client);
+    const standing = await client.call("standing", []) as Api.MemberStanding;
     const { status } = standing;
     const isStranded = status.member !== undefined && status.leader === undefined;
     const members = isStranded ? await client.call("members", []).catch(() => []) as Api.MemberStatus[] : [];
-    // A member that runs an older Cell does not report the term of its last log entry, so fall back to its current
-    // term.
+    // A member whose store was replaced reports no end of its log, so its current term has to do.
     const index = members.find(({ member }) => member === status.member)?.log_index;
     const logEnd = standing.log_end ?? (index === undefined ? undefined : { index, term: status.term });
     const nodeId = endpoint.id.includes("/") ? endpoint.id.split("/")[0] : undefined;
@@ -100,14 +99,6 @@ export function isHere({ nodeId }: MemberReport): boolean {
 /** Whether a member knows a leader, so that its store has a majority. */
 export function isLed({ status }: MemberReport): boolean {
   return status.leader !== undefined;
-}
-
-/**
- * Reports whether a member that has the store's data runs a Cell version too old to create a replacement store. Such a
- * member does not report its log's end.
- */
-export function isOfEarlierRelease({ logEnd, log_end, is_replaced }: MemberReport): boolean {
-  return logEnd !== undefined && log_end === undefined && !is_replaced;
 }
 
 /** Whether a member has no data and has found no store. */

@@ -1,15 +1,8 @@
 import { CellError, HOUR, ONLY_IF_GONE, SECOND } from "../../base/mod.ts";
-import { askStanding, isAlone, isRecentSuccessor } from "../identity/mod.ts";
+import { isAlone, isRecentSuccessor } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
-import {
-  isLed,
-  isOfEarlierRelease,
-  type MemberReport,
-  MemberSurvey,
-  mostAdvanced,
-  restoreOn,
-} from "./member_survey.ts";
+import { isLed, type MemberReport, MemberSurvey, mostAdvanced, restoreOn } from "./member_survey.ts";
 import { settledWarnings } from "./settled_warnings.ts";
 
 /** A leader that has just lost its majority steps down within this time. */
@@ -76,7 +69,7 @@ export async function recoverStore(
   const members = reports.length + added;
   const warnings = await settledWarnings({
     members: async () => await (await chosen.connect()).call("members", []) as Api.MemberStatus[],
-    standing: async () => await askStanding(await chosen.connect()),
+    standing: async () => await (await chosen.connect()).call("standing", []) as Api.MemberStanding,
   }, members);
   return { revision, members, warnings };
 }
@@ -115,11 +108,8 @@ function reads({ connect }: MemberReport): Promise<boolean> {
  */
 function chooseMember(reports: readonly MemberReport[], hasSnapshot: boolean): MemberReport {
   const chosen = mostAdvanced(reports) ?? (hasSnapshot ? reports[0] : undefined);
-  if (chosen !== undefined && !isOfEarlierRelease(chosen)) return chosen;
-  const found = chosen !== undefined
-    ? `the member with the best copy, ${chosen.status.member}, runs an earlier release of Cell. ` +
-      "Upgrade its node, and try again. cell consensus members names the node"
-    : reports.length > 0
+  if (chosen !== undefined) return chosen;
+  const found = reports.length > 0
     ? "no member that answers has a copy of it. Name a snapshot: cell consensus recover FILE"
     : hasSnapshot
     ? "no member answers. To make a new store of a snapshot: cell consensus snapshot restore FILE"

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { CellError, MIB, Notifier } from "../../base/mod.ts";
+import { CellError, MIB, Notifier, withReason } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
 import { CommandSubmitter, type SubmitterReplica } from "./command_submitter.ts";
 import type { Submission } from "./forwarded_command_deduplicator.ts";
@@ -27,8 +27,7 @@ class Follower implements SubmitterReplica {
       return answer === undefined ? new Promise(() => {}) : Promise.try(answer);
     },
     keepAlive: () => Promise.try(() => this.renew()),
-    diagnosis: () => "no majority",
-    lacksMajority: () => true,
+    outage: (outcome) => withReason(new CellError("UNAVAILABLE", `no majority; ${outcome}`), { kind: "no-majority" }),
     isLedElsewhere: () => this.isLedElsewhere,
   });
   /** What the leader says to a lease that is kept alive. */

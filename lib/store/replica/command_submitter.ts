@@ -1,4 +1,4 @@
-import { CellError, certainlyNotStarted, type Code, MS, SECOND, toCellError, withReason } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
 import { CommandLimiter } from "./command_limiter.ts";
@@ -31,10 +31,8 @@ export interface CommandSubmitterOptions {
   submit(leader: string, submission: Submission): Promise<(Uint8Array | null)[]>;
   /** Asks the leader to renew leases. See `Replica.keepAlive`. */
   keepAlive(leader: string, leases: readonly number[]): Promise<readonly number[]>;
-  /** Returns a message that explains why the store does not answer, and what to do. */
-  diagnosis(): string;
-  /** Whether this member reaches too few of the others. */
-  lacksMajority(): boolean;
+  /** Returns the error that explains why the store does not answer, and ends with the `outcome` of the call. */
+  outage(outcome: string): CellError;
   /** Whether another member knows a leader, so that a call may succeed there. */
   isLedElsewhere(): boolean;
 }
@@ -149,7 +147,7 @@ export class CommandSubmitter {
     else if (unsent !== undefined) void this.#send(leaderId!, unsent, true);
     if (nowMs < this.#deadlineCheckAtMs) return;
     this.#deadlineCheckAtMs = nowMs + DEADLINE_CHECK_MS;
-    this.#own.endLate(nowMs, () => this.#late("it may still be done"));
+    this.#own.endLate(nowMs, () => this.options.outage("it may still be done"));
     this.#limiter.endLate(this.isLeaderless(nowMs) ? Infinity : nowMs, () => this.#notDone());
   }
 
@@ -261,13 +259,8 @@ export class CommandSubmitter {
     await Bun.sleep(waitMs);
   }
 
-  #late(outcome: string): CellError {
-    const error = new CellError("UNAVAILABLE", `${this.options.diagnosis()}; ${outcome}`);
-    return this.options.lacksMajority() ? withReason(error, { kind: "no-majority" }) : error;
-  }
-
   #notDone(): CellError {
-    const error = this.#late("nothing was done");
+    const error = this.options.outage("nothing was done");
     return this.options.isLedElsewhere() ? ownRefusal(error) : error;
   }
 }

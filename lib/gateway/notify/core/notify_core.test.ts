@@ -214,23 +214,3 @@ simulate(
     }
   },
 );
-
-simulate("what an older sender has told is not told again, and what its key has swallowed is told", (_, show) => {
-  const key = "jobs: step has dead letters";
-  const step = (subject: string): Problem => (
-    { ...problem(subject), title: `jobs: ${subject} has dead letters`, older: { key, subject } }
-  );
-  expect(show(MINUTE, { ...problem(key), title: "jobs: step10 has dead letters (pi)" })).toEqual([`+${key}`]);
-  expect(show(5 * MINUTE, step("step1"), step("step10"))).toEqual(["+step1"]);
-  expect(show(5 * MINUTE, step("step1"))).toEqual([`-${key}`]);
-});
-
-simulate("an older sender's key stays with the node that it has named", (_, show) => {
-  const key = "gateway: http is off";
-  const on = (node: string): Problem => ({
-    ...problem(node, "warn", [node]),
-    older: { key, subject: undefined, node },
-  });
-  show(MINUTE, problem(key, "warn", ["vps"]));
-  expect(show(5 * MINUTE, on("pi"), on("vps"))).toEqual(["+pi"]);
-});

@@ -1,5 +1,4 @@
 import { backoffMs, HOUR, MINUTE, SECOND } from "../../../base/mod.ts";
-import { withReportedKeys } from "./older_keys.ts";
 import { type Message, type Problem, ProblemWatch, toldBy } from "./problem_watch.ts";
 import { type Destination, mergeStates, nextClock, type SharedState, type Told } from "./shared_state.ts";
 
@@ -121,7 +120,7 @@ export class NotifyCore {
     if (nowMs - this.#observedAtMs > GAP_MS_MAX) this.#watch = undefined;
     this.#observedAtMs = nowMs;
     const watch = this.#watch ??= new ProblemWatch(nowMs);
-    watch.observe(withReportedKeys(problems, this.#state.destinations.flatMap(({ told }) => told)), nowMs);
+    watch.observe(problems, nowMs);
     const end = (one: Told): Told => ({ ...one, state: "ended", clock: nextClock(one, this.environment.wallMs()) });
     for (const one of this.#state.destinations) this.#update({ ...one, told: watch.outlasted(one.told).map(end) });
     return this.#state.destinations.flatMap((destination): Post[] => {

@@ -27,8 +27,6 @@ const FLAPPING_MS = 10 * MINUTE;
 export interface Problem {
   /** Identifies the problem, even when its text and numbers change. */
   readonly key: string;
-  /** The key that a sender of cfcee229 gives the problem, if that differs, and what tells apart those with that key. */
-  readonly older?: { readonly key: string; readonly subject: string | undefined; readonly node?: string | undefined };
   /** The severity. "past" is a fault that has already ended, and "outage" is a node that does not answer. */
   readonly level: "past" | "warn" | "bad" | "outage";
   /** Set if a running service only waits for further replicas, as on a new node. That is reported after `RECURRING_MS`. */
@@ -196,6 +194,6 @@ export function isBad({ level }: Problem): boolean {
 }
 
 /** Whether a reported problem has not ended. */
-export function isOpen({ state }: Told): boolean {
+function isOpen({ state }: Told): boolean {
   return state === "warn" || state === "bad";
 }

@@ -1,4 +1,5 @@
 import type {
+  Finding,
   InstanceStatus,
   KeptHolder,
   KeptService,
@@ -38,7 +39,7 @@ export function fakeReport(readings: readonly ProcessReading[], changes: Partial
 }
 
 /** The service hello, kept twice. `holders` gives the state on each node. */
-export function fakeKept(states: { [node: string]: KeptHolder["state"] } = {}, problems: string[] = []): KeptService {
+export function fakeKept(states: { [node: string]: KeptHolder["state"] } = {}, findings: Finding[] = []): KeptService {
   const parts = Object.entries(states).map(([node, state]): KeptHolder => {
     const facts = { reason: null, release: 1, hasData: false, isTakenOver: false, replacedInMs: null };
     return { node, nodeId: node, state, wanted: 1, up: state === "up" ? 1 : 0, ...facts };
@@ -64,7 +65,8 @@ export function fakeKept(states: { [node: string]: KeptHolder["state"] } = {}, p
     byHand: [],
     unfit: [],
     conflicts: [],
-    problems,
+    problems: findings.map(({ text }) => text),
+    findings,
     notes: [],
   };
 }

@@ -56,8 +56,7 @@ export class ReplicaGroup implements AsyncDisposable {
     const commands = parts.commands = new CommandSubmitter(() => parts.replica!, {
       submit: (leader, submission) => this.#submit(leader, submission),
       keepAlive: async (leader, leases) => await this.members.get(leader)!.replica.keepAlive(leases) ?? [],
-      diagnosis: () => "no answer",
-      lacksMajority: () => false,
+      outage: (outcome) => new CellError("UNAVAILABLE", `no answer; ${outcome}`),
       isLedElsewhere: () => false,
     });
     const replica = parts.replica = await Replica.open({
