@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { migrateHome } from "../../lib/migration/mod.ts";
 import { StateStore } from "../../lib/state/mod.ts";
 import { CellError, holdsWithin, MS, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { home, logsDirectory, nodeFile, NUCLEUS, ownerOf, runDirectory, stateFile } from "../../lib/host/home/mod.ts";
@@ -61,7 +62,8 @@ export async function resetDevHome(isInspected: boolean): Promise<string[]> {
   const heartbeat = isInspected ? 'heartbeat = "5m"\n' : "";
   const network = 'host = "127.0.0.1"\nport = 0\ngossip_port = 0\nmulticast = false\npreset = "local"\n';
   writeFileSync(nodeFile(), `[node]\nid = "dev"\n${heartbeat}\n[network]\n${network}`, { mode: 0o600 });
-  const store = StateStore.open(stateFile(), { log: say });
+  await migrateHome(home(), (line) => say(`warn: ${line}`));
+  const store = StateStore.open(stateFile());
   try {
     const own = store.services().filter(({ releases }) => releases.at(-1)!.marks.origin === undefined);
     const names: string[] = [];

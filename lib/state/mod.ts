@@ -25,8 +25,7 @@
  * database is an error.
  *
  * **Everything about a service is in this one file**, so a deploy is one transaction, and the settings of a failed
- * release are reverted with it (`EarlierStates`). The agent migrates a state of format 1 when it opens it
- * (`format_1.ts`).
+ * release are reverted with it (`EarlierStates`). `lib/migration` converts an earlier format.
  *
  * **Invariants.** A service has at least one active release, and at most one candidate. Its release numbers only grow
  * while it exists. Every method is one transaction; `atomically` combines several.
@@ -35,9 +34,11 @@ export { assertOwnLog } from "./wal_mismatch_check.ts";
 export { isLent, neededReleases, remembered, survivingReleases } from "./surviving_releases.ts";
 export { formatOf, type OpenOptions } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";
-export { SIDE_FILES } from "./format_1.ts";
-export { settingsOf } from "./row_mapping.ts";
+export { type ReleaseRow, type ServiceRow, TABLES } from "./tables.ts";
+export { releaseOf, settingsOf } from "./row_mapping.ts";
 export type {
+  Deployment,
+  NumberedService,
   ReleaseCode,
   ReleaseMarks,
   RememberedRelease,

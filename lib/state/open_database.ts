@@ -7,7 +7,8 @@ import { assertOwnLog } from "./wal_mismatch_check.ts";
 import { verified } from "./checksum.ts";
 import { damaged, notAState, stateError } from "./state_errors.ts";
 import { checkFile, checkFolder } from "./file_checks.ts";
-import { type Checked, CHECKED_TABLES, STATE_FORMAT, TABLES, TABLES_1 } from "./tables.ts";
+import type { NumberedService } from "./stored_types.ts";
+import { type Checked, CHECKED_TABLES, STATE_FORMAT, TABLES } from "./tables.ts";
 
 /**
  * How long to wait for another process's lock on the file, such as a backup or a second agent that is about to exit.
@@ -26,15 +27,21 @@ export interface OpenOptions {
   pagesMax?: number;
   /** How long to wait for another process's lock. @default 5_000 */
   busyMs?: number;
-  /** Gets a warning for each side file that a migration cannot read. */
-  log?(line: string): void;
+}
+
+/** A format of the state that `StateStore.convert` can rewrite. */
+export interface EarlierFormat {
+  readonly format: number;
+  readonly tables: typeof TABLES;
+  /** Returns the services of a database whose rows have been checked. */
+  read(database: Database): NumberedService[];
 }
 
 /**
  * Opens or creates the database at `path`. An existing one is first validated over a read-only connection, so a damaged
  * file is never modified.
  */
-export function openDatabase(path: string, options: OpenOptions = {}): Database {
+export function openDatabase(path: string, options: OpenOptions = {}, earlier?: EarlierFormat): Database {
   const attempt = "opening the state";
   try {
     checkFolder(path);
@@ -43,7 +50,7 @@ export function openDatabase(path: string, options: OpenOptions = {}): Database 
     // The state holds environments with secrets, and a copy that was put in its place may have a wider mode.
     for (const suffix of SUFFIXES) restrictToOwner(path + suffix);
     const busyMs = options.busyMs ?? BUSY_MS_MAX;
-    inspect(path, busyMs);
+    inspect(path, busyMs, earlier);
     return connect(path, { pagesMax: options.pagesMax ?? STATE_BYTES_MAX / PAGE_BYTES, busyMs });
   } catch (error) {
     throw stateError(path, attempt, error);
@@ -75,7 +82,7 @@ export function withoutWaiting(database: Database, work: () => void): void {
   }
 }
 
-function connect(path: string, { pagesMax, busyMs }: Required<Omit<OpenOptions, "log">>): Database {
+function connect(path: string, { pagesMax, busyMs }: Required<OpenOptions>): Database {
   const database = new Database(path, { readwrite: true, strict: true });
   try {
     database.run(`PRAGMA busy_timeout = ${busyMs}`);
@@ -99,14 +106,14 @@ function makeDurable(database: Database): void {
 }
 
 /** Throws unless the file is an intact state with a known format. */
-function inspect(path: string, busyMs: number): void {
+function inspect(path: string, busyMs: number, earlier: EarlierFormat | undefined): void {
   const database = new Database(path, { readonly: true, strict: true });
   try {
     database.run(`PRAGMA busy_timeout = ${busyMs}`);
     database.run("PRAGMA trusted_schema = OFF");
     database.run("PRAGMA cell_size_check = ON");
-    checkFormat(path, database);
-    checkTables(path, database, formatOf(database) === 1 ? TABLES_1 : TABLES);
+    checkFormat(path, database, earlier);
+    checkTables(path, database, formatOf(database) === earlier?.format ? earlier.tables : TABLES);
     const [finding] = database.query<{ integrity_check: string }, []>("PRAGMA integrity_check(1)").all();
     if (finding?.integrity_check !== "ok") throw damaged(path, finding?.integrity_check ?? "it cannot be checked");
     checkRows(database);
@@ -115,7 +122,7 @@ function inspect(path: string, busyMs: number): void {
   }
 }
 
-function checkFormat(path: string, database: Database): void {
+function checkFormat(path: string, database: Database, earlier: EarlierFormat | undefined): void {
   const meta = database.query<{ name: string }, []>("SELECT name FROM sqlite_schema WHERE name = 'meta'").get();
   if (meta === null) throw notAState(path, "it is a database of another program");
   const formats = database.query<{ format: unknown }, []>("SELECT format FROM meta").all().map(({ format }) => format);
@@ -123,11 +130,14 @@ function checkFormat(path: string, database: Database): void {
   if (formats.length !== 1 || typeof format !== "number" || !Number.isInteger(format) || format < 1) {
     throw damaged(path, `its format is ${JSON.stringify(formats)}`);
   }
-  if (format <= STATE_FORMAT) return;
+  if (format === STATE_FORMAT || format === earlier?.format) return;
+  const advice = format < STATE_FORMAT
+    ? "The agent migrates it when it starts: cell up"
+    : "It was written by a newer cell: use that one";
   throw new CellError(
     "FAILED_PRECONDITION",
-    `reading ${path}: its format is ${format}, and this version of cell knows ${STATE_FORMAT}. It was written by a newer ` +
-      "cell: use that one. Nothing was changed.",
+    `reading ${path}: its format is ${format}, and this version of cell knows ${STATE_FORMAT}. ` +
+      `${advice}. Nothing was changed.`,
   );
 }
 

@@ -1,13 +1,18 @@
 import type { Database } from "bun:sqlite";
-import { closeSync, openSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { closeSync, openSync } from "node:fs";
 import { CellError, didYouMean, notStartedError } from "../base/mod.ts";
 import { verified, withChecksum } from "./checksum.ts";
-import { PREDATES_SANDBOX_MARK, predatesSandbox, readFormat1, SIDE_FILES } from "./format_1.ts";
 import { markChange } from "./wal_mismatch_check.ts";
 import { stateError } from "./state_errors.ts";
 import { replacedAfter, survivingReleases } from "./surviving_releases.ts";
-import { emptyLog, formatOf, openDatabase, type OpenOptions, withoutWaiting } from "./open_database.ts";
+import {
+  type EarlierFormat,
+  emptyLog,
+  formatOf,
+  openDatabase,
+  type OpenOptions,
+  withoutWaiting,
+} from "./open_database.ts";
 import { releaseOf, releaseRowOf, serviceOf, serviceRowOf, settingsOf } from "./row_mapping.ts";
 import type {
   Deployment,
@@ -36,33 +41,43 @@ export class StateStore implements Disposable {
   private constructor(readonly path: string, private readonly database: Database) {}
 
   /**
-   * Opens or creates the state at `path`, and migrates an earlier format. Only the agent may call it, because a
-   * migration would break an older agent that still runs. Throws with advice, and leaves the file unchanged, if it is
-   * damaged, not a state, not writable, another user's, or written by a newer Cell.
+   * Opens or creates the state at `path`. Throws with advice, and leaves the file unchanged, if it is damaged, not a
+   * state, not writable, another user's, or of another format.
    */
   static open(path: string, options: OpenOptions = {}): StateStore {
-    const store = new StateStore(path, openDatabase(path, options));
-    try {
-      if (formatOf(store.database) === 1) store.#migrate(options.log ?? (() => {}));
-      // Remove the JSON files that format 1 kept beside the database, even if nothing was migrated now. An earlier
-      // agent may have crashed just after it committed the migration.
-      for (const name of SIDE_FILES) rmSync(join(dirname(path), name), { force: true });
-      return store;
-    } catch (error) {
-      store.close();
-      throw stateError(path, "opening the state", error);
-    }
+    return new StateStore(path, openDatabase(path, options));
   }
 
-  /** Reads the services of the state at `path` without migrating it. Throws like `open`. */
+  /** Reads the services of the state at `path`. Throws like `open`. */
   static read(path: string): StoredService[] {
-    using store = new StateStore(path, openDatabase(path));
-    return formatOf(store.database) === 1 ? readFormat1(store.database, dirname(path), () => {}) : store.services();
+    using store = StateStore.open(path);
+    return store.services();
+  }
+
+  /**
+   * Rewrites the state at `path` if it has the `earlier` format. It takes one transaction, so a crash leaves one of the
+   * two formats intact. Throws like `open`.
+   */
+  static convert(path: string, earlier: EarlierFormat): void {
+    using store = new StateStore(path, openDatabase(path, {}, earlier));
+    const { database } = store;
+    if (formatOf(database) !== earlier.format) return;
+    const services = store.#read("migrating the state", () => earlier.read(database));
+    store.#write("migrating the state", () => {
+      const instances = database.query<Checked<InstanceRow>, []>("SELECT * FROM instances").all();
+      for (const table of ["releases", "services"]) database.run(`DROP TABLE ${table}; ${TABLES[table]}`);
+      for (const service of services) {
+        store.#put("services", serviceRowOf(service, service.lastRelease));
+        for (const release of service.releases) store.#putRelease(service.name, release);
+      }
+      for (const row of instances) store.#put("instances", verified("instances", row));
+      database.run("UPDATE meta SET format = ?", [STATE_FORMAT]);
+    });
   }
 
   /**
    * Writes a consistent snapshot to the new file `target` while the agent keeps writing. The copy gets its own mark, so
-   * no log of the original matches it. Neither file is migrated.
+   * no log of the original matches it.
    */
   static copy(path: string, target: string): void {
     using original = new StateStore(path, openDatabase(path));
@@ -75,8 +90,6 @@ export class StateStore implements Disposable {
     }
     using copy = new StateStore(target, openDatabase(target));
     copy.atomically(() => {});
-    if (formatOf(copy.database) !== 1 || !predatesSandbox(original.database, dirname(path))) return;
-    copy.database.run(`PRAGMA user_version = ${PREDATES_SANDBOX_MARK}`);
   }
 
   /** All services, sorted by name. */
@@ -320,21 +333,6 @@ export class StateStore implements Disposable {
 
   [Symbol.dispose](): void {
     this.close();
-  }
-
-  /** Migrates format 1 to the current format in one transaction, so a crash leaves one of the two intact. */
-  #migrate(log: (line: string) => void): void {
-    const services = readFormat1(this.database, dirname(this.path), log);
-    this.#write("migrating the state", () => {
-      const instances = this.database.query<Checked<InstanceRow>, []>("SELECT * FROM instances").all();
-      for (const table of ["releases", "services"]) this.database.run(`DROP TABLE ${table}; ${TABLES[table]}`);
-      for (const service of services) {
-        this.#put("services", serviceRowOf(service, service.lastRelease));
-        for (const release of service.releases) this.#putRelease(service.name, release);
-      }
-      for (const row of instances) this.#put("instances", verified("instances", row));
-      this.database.run("UPDATE meta SET format = ?", [STATE_FORMAT]);
-    });
   }
 
   #endTrial(name: string, outcome: "passed" | "failed"): void {

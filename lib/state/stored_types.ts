@@ -145,3 +145,6 @@ export interface NewCandidate extends NewRelease {
   readonly parallel: boolean;
   readonly observeMs: number;
 }
+
+/** A service with the highest number that one of its releases has ever had. */
+export type NumberedService = StoredService & { readonly lastRelease: number };

@@ -39,37 +39,6 @@ export const TABLES: { readonly [name: string]: string } = {
 ) WITHOUT ROWID`,
 };
 
-/** The tables of format 1. */
-export const TABLES_1: typeof TABLES = {
-  ...TABLES,
-  services: `CREATE TABLE services (
-  name TEXT PRIMARY KEY NOT NULL,
-  replicas INTEGER NOT NULL,
-  min_replicas INTEGER NOT NULL,
-  max_replicas INTEGER,
-  idle_ms REAL NOT NULL,
-  cpu_target REAL,
-  stopped INTEGER NOT NULL,
-  created_at INTEGER NOT NULL,
-  last_release INTEGER NOT NULL,
-  failure TEXT,
-  checksum TEXT NOT NULL
-) WITHOUT ROWID`,
-  releases: `CREATE TABLE releases (
-  service TEXT NOT NULL REFERENCES services (name) ON DELETE CASCADE,
-  number INTEGER NOT NULL,
-  package TEXT NOT NULL,
-  species TEXT NOT NULL,
-  env TEXT NOT NULL,
-  role TEXT NOT NULL,
-  parallel INTEGER NOT NULL,
-  observe_ms REAL NOT NULL,
-  created_at INTEGER NOT NULL,
-  checksum TEXT NOT NULL,
-  PRIMARY KEY (service, number)
-) WITHOUT ROWID`,
-};
-
 /** The tables whose rows have a checksum. */
 export const CHECKED_TABLES: readonly string[] = Object.keys(TABLES).filter((name) => name !== "meta");
 

@@ -208,7 +208,7 @@ async function start(
   const isImage = manifest.image !== undefined;
   if (!isImage) {
     prepareTree(opened, threadPreload);
-    await linkFiles(opened, release, note);
+    await linkFiles(opened, note);
   }
   if (manifest.tree !== undefined && !isImage) {
     const { fileAdviser, serviceFolders } = await import("./file_advice.ts");

@@ -16,6 +16,7 @@ const LAYERS = [
   ["lib/project", "lib/cluster"],
   ["lib/import", "lib/fleet", "lib/doctor"],
   ["lib/events", "lib/dht", "lib/gateway", "lib/data"],
+  ["lib/migration"],
   ["lib/bundle", "lib/registry", "lib/deploy", "lib/worker", "lib/backup"],
   ["lib/open"],
   ["lib/agent"],

@@ -164,6 +164,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/service/publishing": ["test/events"],
   "lib/service/tcp": ["test/programs"],
   "lib/shm": ["test/shm"],
+  "lib/migration": ["test/release/backups", "test/release/previous"],
   "lib/state": ["test/agent"],
   "lib/store": ["test/store", "test/recipes/lost_majority"],
   "lib/vivaldi": ["test/cluster/vivaldi"],

@@ -6,6 +6,7 @@ import type { AgentProcess } from "../api/mod.ts";
 import { assertRestoreFinished, recoverRestore } from "../../backup/home/mod.ts";
 import { assertNetworkStarts, findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "../health/mod.ts";
 import { evictStaleAgents } from "../process/mod.ts";
+import { migrateHome } from "../../migration/mod.ts";
 import { StateStore } from "../../state/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
@@ -37,8 +38,9 @@ export class Agent implements AgentProcess {
     assertRestoreFinished();
     const settings = initHome();
     await findHungDisks(log);
+    await migrateHome(home(), (line) => log(`warn: ${line}`));
     using cleanup = new DisposableStack();
-    const store = cleanup.adopt(StateStore.open(stateFile(), { log }), (opened) => opened.close());
+    const store = cleanup.adopt(StateStore.open(stateFile()), (opened) => opened.close());
     for (const path of restrictSecretFiles()) {
       log(`warn: other users could read ${path}, now closed: renew its secrets if one may have`);
     }

@@ -1,16 +1,16 @@
 /**
- * Backs up the files that an upgraded agent may migrate, so that the upgrade can be rolled back. Service data, events
+ * Backs up `state.db`, which an upgraded agent may migrate, so that the upgrade can be rolled back. Service data, events
  * and the Raft store keep their formats, and are never restored.
  */
 import { Database } from "bun:sqlite";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { CellError, orElse, toCellError } from "../../base/mod.ts";
 import { home, stateFile } from "../../host/home/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
-import { formatOf, SIDE_FILES, StateStore, type StoredService } from "../../state/mod.ts";
+import { formatOf, StateStore, type StoredService } from "../../state/mod.ts";
 import { upgradeFile } from "./upgrade_files.ts";
 
 /** Backs up the agent's state before an upgrade, replacing the previous upgrade's backup. */
@@ -27,7 +27,6 @@ function copyState(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder);
   StateStore.copy(stateFile(), savedState());
-  for (const name of sideFilesIn(home())) copyFileSync(join(home(), name), join(folder, name));
   for (const name of [...readdirSync(folder), "."]) syncPath(join(folder, name));
 }
 
@@ -41,9 +40,7 @@ export function isStateMigrated(): boolean {
  * message for the user if this undoes changes to services.
  */
 export function restoreState(): string | undefined {
-  const folder = upgradeFile("backup");
   const changed = orElse(changedServices, undefined);
-  for (const name of sideFilesIn(folder)) replaceFile(join(home(), name), readFileSync(join(folder, name)));
   for (const suffix of ["-wal", "-shm"]) rmSync(stateFile() + suffix, { force: true });
   replaceFile(stateFile(), readFileSync(savedState()));
   if (changed === undefined) {
@@ -79,10 +76,6 @@ function summaryOf(service: StoredService): unknown {
 
 function savedState(): string {
   return join(upgradeFile("backup"), basename(stateFile()));
-}
-
-function sideFilesIn(folder: string): string[] {
-  return SIDE_FILES.filter((name) => existsSync(join(folder, name)));
 }
 
 function formatAt(path: string): number {

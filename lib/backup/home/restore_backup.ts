@@ -2,6 +2,7 @@ import { readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import { migrateHome } from "../../migration/mod.ts";
 import { type DataSettings, dataSettings, packageManifest } from "../../package/mod.ts";
 import { noteRevision } from "../../store/identity/mod.ts";
 import type { StoredRelease } from "../../state/mod.ts";
@@ -32,7 +33,7 @@ export interface RestoredBackup {
   readonly replaced: string | undefined;
   /** The number of queued events and dead letters that now exist only in the replaced files. */
   readonly eventsSetAside: number;
-  /** One line for each service that may not start from its restored files. */
+  /** One line for each file that was not migrated, and each service that may not start from its restored files. */
   readonly warnings: readonly string[];
 }
 
@@ -100,11 +101,12 @@ async function replaceWith<T>(
 }
 
 async function restore(file: string): Promise<RestoredBackup> {
-  const { filled, hasData, replaced } = await replaceWith(async (stage) => ({
-    ...await unpackBackup(file, stage),
-    services: servicesIn(stage),
-    kept: keptServicesIn(stage),
-  }));
+  const ofMigration: string[] = [];
+  const { filled, hasData, replaced } = await replaceWith(async (stage) => {
+    const unpacked = await unpackBackup(file, stage);
+    await migrateHome(stage, (line) => ofMigration.push(line));
+    return { ...unpacked, services: servicesIn(stage), kept: keptServicesIn(stage) };
+  });
   const { node, createdAt, marksDoubts, doubts, services, kept } = filled;
   const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
   const warnings = [...marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()].map(([name, why]) =>
@@ -120,7 +122,7 @@ async function restore(file: string): Promise<RestoredBackup> {
     copied,
     replaced,
     eventsSetAside,
-    warnings,
+    warnings: [...ofMigration, ...warnings],
   };
 }
 

@@ -70,16 +70,10 @@ test("members that have failed or said goodbye are looked for after a restart to
   expect(known.absent(NOBODY).map(({ id }) => id)).toEqual(["ann", "bob"]);
 });
 
-test("a member in the file of an earlier release is looked for at the usual gossip port", () => {
-  const members = [{ ...member("ann"), missingSince: null }, { ...member("bob"), missingSince: null, listensAt: 5 }];
-  const departed = [{ id: "cid", name: "cid", leftAt: Date.now() }];
-  writeFileSync(path, JSON.stringify({ format: 1, cluster: "c", members, departed }));
-  expect(open().absent(NOBODY)).toMatchObject([{
-    id: "ann",
-    addresses: ["192.0.2.1"],
-    gossipPort: 9044,
-    nodePort: 9043,
-  }]);
+test("a member whose ports are damaged in the file is not looked for", () => {
+  const members = [{ ...member("bob"), missingSince: null, listensAt: 5 }];
+  writeFileSync(path, JSON.stringify({ format: 1, cluster: "c", members }));
+  expect(open().absent(NOBODY)).toEqual([]);
 });
 
 test("a node counts from its admission until its removal, also after a crash and while it is away", () => {

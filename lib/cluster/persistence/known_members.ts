@@ -24,14 +24,14 @@ type Known = Pick<Member, "id" | "name" | "address" | "region" | "zone" | "versi
   readonly missingSince: number | null;
   /** Whether the member's agent supports multiple root keys. Absent means false. */
   readonly knowsRoots?: boolean;
-  /** The member's addresses and ports. Null for a node behind NAT, and absent in files from earlier versions. */
-  readonly listensAt?: Whereabouts | null;
+  /** The member's addresses and ports. Null for a node behind NAT. */
+  readonly listensAt: Whereabouts | null;
 };
 
 /** A node that has said goodbye, and can come back while its certificate lasts. */
 interface Departed extends Pick<Known, "id" | "name" | "listensAt"> {
-  /** The node's HOST:NODEPORT. Absent in files from earlier versions. */
-  readonly address?: string;
+  /** The node's HOST:NODEPORT. */
+  readonly address: string;
   /** When the node left, in milliseconds since 1970. */
   readonly leftAt: number;
 }
@@ -182,7 +182,7 @@ export class KnownMembers {
    */
   absent(present: ReadonlySet<string>): AbsentMember[] {
     const nodes = [
-      ...this.#members.values().map(({ id, address, listensAt = guessWhereabouts(address), missingSince }) => (
+      ...this.#members.values().map(({ id, listensAt, missingSince }) => (
         { id, listensAt, since: missingSince ?? Date.now() }
       )),
       ...this.#recentlyDeparted().map(({ id, listensAt, leftAt }) => ({ id, listensAt, since: leftAt })),
@@ -270,14 +270,6 @@ export class KnownMembers {
       { onDamage: ({ message }) => this.log(`warn: reading ${this.path}: ${message}`) },
     ) ?? {};
   }
-}
-
-/**
- * Guesses a node's addresses and ports for files from earlier versions, which stored one address and no gossip port.
- */
-function guessWhereabouts(address: string): Whereabouts | null {
-  const at = parseHostPort(address);
-  return at === undefined ? null : { addresses: [at.host], gossipPort: GOSSIP_PORT, nodePort: at.port };
 }
 
 function isWhereabouts(value: unknown): value is Whereabouts {

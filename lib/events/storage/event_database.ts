@@ -13,7 +13,7 @@ const TABLES = `
   CREATE TABLE events (sequence INTEGER PRIMARY KEY, id TEXT NOT NULL, publishedAtMs REAL NOT NULL, payload BLOB NOT NULL);
   CREATE TABLE jobs (
     sequence INTEGER NOT NULL, handler TEXT NOT NULL, key TEXT,
-    attempts INTEGER NOT NULL, failures INTEGER NOT NULL, dueAtMs REAL NOT NULL,
+    attempts INTEGER NOT NULL, failures INTEGER NOT NULL, dueAtMs REAL NOT NULL, keyRule TEXT NOT NULL DEFAULT '',
     PRIMARY KEY (sequence, handler)
   ) WITHOUT ROWID;
   CREATE TABLE dead (
@@ -23,23 +23,9 @@ const TABLES = `
   );
   CREATE INDEX dead_by_handler ON dead (handler);
 `;
-const DEAD_BY_TIME = "CREATE INDEX dead_by_time ON dead (publishedAtMs);";
-/**
- * The migrations from each database format to the next. Jobs stored in format 1 get an empty `keyRule`, which differs
- * from that of every handler.
- */
-const UPGRADES = [
-  TABLES,
-  "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';",
-];
-const FORMAT = UPGRADES.length;
-/**
- * Tables added without raising the format number, so that a node can be rolled back: commit fdf4ef19 ignores them, but
- * refuses a higher format.
- */
-const ADDITIONS = DELAYED_TABLES + DEAD_BY_TIME;
-/** The highest database format that this version opens. Format 3 is format 2 plus the tables in `ADDITIONS`. */
-const FORMAT_MAX = 3;
+/** The index by which dead letters are retried in the order of their publication. */
+export const DEAD_BY_TIME = "CREATE INDEX dead_by_time ON dead (publishedAtMs);";
+const FORMAT = 2;
 
 /** Keeps the size of the dead letters in memory, so that checking their bound reads none of them. */
 const DEAD_SIZE = `
@@ -97,16 +83,16 @@ export class EventDatabase {
     const database = this.#database = new Database(path, { strict: true });
     try {
       const { user_version: format } = database.query("PRAGMA user_version").get() as { user_version: number };
-      if (format > FORMAT_MAX) throw new Error(`its format is ${format}, and this version of cell reads ${FORMAT_MAX}`);
+      if (format !== 0 && format !== FORMAT) {
+        throw new Error(`its format is ${format}, and this version of cell reads ${FORMAT}`);
+      }
       if (format === 0) database.run("PRAGMA auto_vacuum = INCREMENTAL");
       database.run("PRAGMA busy_timeout = 2000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
       // On macOS only F_FULLFSYNC waits for the disk itself.
       database.run("PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON");
       database.run(`PRAGMA journal_size_limit = ${16 * MIB}`);
-      const upgrade = `${UPGRADES.slice(format).join("")} PRAGMA user_version = ${FORMAT}`;
-      if (format < FORMAT) database.transaction(() => database.run(upgrade))();
-      const hasAdditions = database.query("SELECT 1 FROM sqlite_schema WHERE name = 'delayed'").get() !== null;
-      if (!hasAdditions) database.transaction(() => database.run(ADDITIONS))();
+      const create = `${TABLES} ${DEAD_BY_TIME} ${DELAYED_TABLES} PRAGMA user_version = ${FORMAT}`;
+      if (format === 0) database.transaction(() => database.run(create))();
       database.run(DEAD_SIZE);
     } catch (error) {
       database.close();

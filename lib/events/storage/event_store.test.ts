@@ -144,22 +144,6 @@ test.each([
   expect(readFileSync(path)).toEqual(before);
 });
 
-test("a file of format 1 keeps its events, and stores the key rule of new ones", () => {
-  const before = new EventDatabase(path);
-  before.commit([add(1)]);
-  before.close();
-  const database = new Database(path);
-  database.run(
-    "DROP TRIGGER delayed_released; DROP TABLE delayed; DROP TABLE delayed_totals; DROP TABLE ended; DROP TABLE dropped",
-  );
-  database.run("DROP INDEX dead_by_time; ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
-  database.close();
-  const tables = new EventDatabase(path);
-  tables.commit([add(2)]);
-  expect(tables.waiting()).toMatchObject([{ jobs: [{ key: "k", keyRule: "" }] }, { jobs: [{ keyRule: "id " }] }]);
-  tables.close();
-});
-
 test("a file that was cut to nothing is used anew, with a warning", async () => {
   writeFileSync(path, "");
   const logged: string[] = [];
@@ -179,7 +163,7 @@ test("a file that cannot be read at the start is read as soon as it can", async 
   const late = Promise.withResolvers<unknown>();
   expect(await store.load(late.resolve)).toEqual([]);
   expect(() => store.assertLoaded()).toThrow("its format is 99");
-  database.run("PRAGMA user_version = 3");
+  database.run("PRAGMA user_version = 2");
   expect(await late.promise).toMatchObject([{ id: "id-1" }]);
   store.assertHeadroom();
   await store.close();
@@ -199,20 +183,8 @@ test("a page of dead letters begins at its cursor, and sorts nothing", () => {
   tables.close();
 });
 
-test.each([2, 3])("a file of format %d keeps its number, so the binary that wrote it can be put back", (format) => {
-  const before = new EventDatabase(path);
-  before.commit([add(1)]);
-  before.close();
+test("a new file has the number that Cell 0.4.0 opens, so that an upgrade can be rolled back", () => {
+  new EventDatabase(path).close();
   using database = new Database(path);
-  if (format === 2) {
-    database.run("DROP TRIGGER delayed_released; DROP INDEX dead_by_time");
-    for (const table of ["delayed", "delayed_totals", "ended", "dropped"]) database.run(`DROP TABLE ${table}`);
-  }
-  database.run(`PRAGMA user_version = ${format}`);
-  for (const _ of ["first start", "next start"]) {
-    const tables = new EventDatabase(path);
-    expect(tables.totals()).toEqual({ waiting: 1, delayed: 0, dead: 0 });
-    tables.close();
-  }
-  expect(database.query("PRAGMA user_version").get()).toEqual({ user_version: format });
+  expect(database.query("PRAGMA user_version").get()).toEqual({ user_version: 2 });
 });

@@ -44,7 +44,7 @@ function namesIn({ manifest }: Package): string[] {
 }
 
 async function show(opened: Package): Promise<string> {
-  using _ = await linkFiles(opened, 1, () => expect.unreachable());
+  using _ = await linkFiles(opened, () => expect.unreachable());
   return dataDirectory("web");
 }
 
@@ -272,7 +272,7 @@ test("a release has its writable folder again after a later one has failed", asy
   const folder = write(place, { "cell.toml": PROGRAM, "app.py": "", "uploads/.gitkeep": "" });
   const first = await pack(folder);
   const failed = await pack(write(place, { "uploads/a.py": "" }));
-  using running = await linkFiles(first, 1, () => expect.unreachable());
+  using running = await linkFiles(first, () => expect.unreachable());
   await show(failed);
   await running!.review();
   expect(readdirSync(join(dataDirectory("web"), "uploads"))).toEqual([]);

@@ -14,7 +14,7 @@ test("what a service writes beside a shown file stays when a release shows none"
   const show = async (files: string[]): Promise<void> => {
     place.write("p/cell.toml", `[cell]\nfiles = ${JSON.stringify(files)}\n`);
     const opened = await openPackage((await buildPackage(file)).sha256);
-    using _ = await linkFiles(opened, 1, () => expect.unreachable());
+    using _ = await linkFiles(opened, () => expect.unreachable());
   };
   const folder = dataDirectory("shop");
   await show(["data/seed.json", "views"]);
@@ -37,7 +37,7 @@ async function start(...args: Parameters<typeof build>): Promise<LinkedFiles & {
   const { source, target } = prepareView("web", opened.sha256);
   const enter = (): void => (rmSync(target, { recursive: true }), symlinkSync(source, target));
   enter();
-  return { ...(await linkFiles(opened, 1, () => expect.unreachable()))!, opened, enter };
+  return { ...(await linkFiles(opened, () => expect.unreachable()))!, opened, enter };
 }
 
 const at = (name: string): string => join(dataDirectory("web"), name);
@@ -59,8 +59,7 @@ test("two releases read their own files, wherever those lie in their packages", 
   await old.review();
   expect(read(...names)).toEqual(ofOld);
   expect(readdirSync(at("."))).not.toContain("added");
-  // Cell 0.2.0 takes any other link for data.
-  expect(readlinkSync(at("gone"))).toStartWith(`../../packages/${old.opened.sha256}/`);
+  expect(readlinkSync(at("gone"))).toBe("../../packages/.shown/web/files/gone");
 });
 
 test("writable paths are filled once, and then belong to the service", async () => {

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { orElse, SECOND, toCellError } from "../../base/mod.ts";
-import { dataDirectory, ownersOf } from "../../host/home/mod.ts";
+import { dataDirectory } from "../../host/home/mod.ts";
 import { isBehindLink } from "../format/mod.ts";
 import { atOnce, hashing, type Package, sourceFile } from "../store/mod.ts";
 import { fillWritable } from "./fill_writable.ts";
@@ -11,8 +11,6 @@ import { hasOwnView, showsFiles, viewedFiles, viewedPackage } from "./release_vi
 
 /** How often a process checks whether another release has ended, so that its links can be removed. */
 const POLL_MS = 1 * SECOND;
-/** The maximum number of links that a serving worker rewrites when its release is left alone. */
-const DIRECT_LINKS_MAX = 2000;
 
 /** The links that a process keeps in the working directory. Disposing of them has the effect of the process's end. */
 export interface LinkedFiles extends Disposable {
@@ -25,14 +23,10 @@ export interface LinkedFiles extends Disposable {
  * links are real, so files that the service writes there outlive the package. A file that the service has created is
  * never replaced.
  */
-export async function linkFiles(
-  opened: Package,
-  release: number,
-  warn: (line: string) => void,
-): Promise<LinkedFiles | undefined> {
+export async function linkFiles(opened: Package, warn: (line: string) => void): Promise<LinkedFiles | undefined> {
   const { service } = opened.manifest;
   const folder = dataDirectory(service);
-  const records = new LinkRecords(folder, opened, () => ownersOf(service).some((owner) => owner.release !== release));
+  const records = new LinkRecords(folder, opened);
   if (!hasFiles(opened) && !records.hasOthers()) return undefined;
 
   using _ = await records.lock();
@@ -62,7 +56,7 @@ export async function linkFiles(
 export async function linkFilesOfTask(opened: Package): Promise<void> {
   if (!hasFiles(opened) || !seesOwnFiles(opened)) return;
   const { service } = opened.manifest;
-  const records = new LinkRecords(dataDirectory(service), opened, () => ownersOf(service).length > 0);
+  const records = new LinkRecords(dataDirectory(service), opened);
   using _ = await records.lock();
   records.register();
   updateLinks(opened, records.others());
@@ -94,23 +88,17 @@ function updateLinks(opened: Package, others: readonly OtherRecord[]): string[] 
     if (!wanted.has(name) && !Object.hasOwn(writable, name)) folder.unlink(name);
   }
   const names = [...wanted].filter((name) => !Object.hasOwn(writable, name));
-  const hidden = showsFiles(opened.manifest) ? linkNames(folder, opened, names, running.length === 0) : [];
+  const hidden = showsFiles(opened.manifest) ? linkNames(folder, opened, names) : [];
   fillWritable(folder, opened, "replace links");
   for (const { path } of ended) rmSync(path, { force: true });
   return hidden.filter((name) => Object.hasOwn(shown, name));
 }
 
-/**
- * Links `names` into the service's view, and returns the names that are occupied.
- *
- * Cell 0.2.0 knows only links that lead directly into a package, and takes others for data. A release that `isAlone`
- * gets such links, so that an upgrade can be undone. So does one whose agent has created no view.
- */
-function linkNames(folder: LinkedFolder, opened: Package, names: readonly string[], isAlone: boolean): string[] {
+/** Links `names` into the service's view, or into the package if it has no view. Returns the names that are occupied. */
+function linkNames(folder: LinkedFolder, opened: Package, names: readonly string[]): string[] {
   const { service, tree } = opened.manifest;
   const shown = tree?.shown ?? {};
-  const isDirect = viewedPackage(service) === undefined || (isAlone && names.length <= DIRECT_LINKS_MAX);
-  const view = isDirect ? undefined : viewedFiles(service);
+  const view = viewedPackage(service) === undefined ? undefined : viewedFiles(service);
   const linked: Record<string, true> = Object.create(null);
   const hidden: string[] = [];
   for (const name of names.toSorted()) {
@@ -118,7 +106,7 @@ function linkNames(folder: LinkedFolder, opened: Package, names: readonly string
     if (isBehindLink(name, linked)) continue;
     const direct = Object.hasOwn(shown, name) ? join(opened.path, shown[name]!) : undefined;
     const file = view === undefined ? direct : join(view, name);
-    if (file === undefined || (isAlone && folder.linksTo(name, direct!))) continue;
+    if (file === undefined) continue;
     if (folder.link(name, file)) linked[name] = true;
     else hidden.push(name);
   }

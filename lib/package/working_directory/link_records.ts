@@ -3,17 +3,11 @@
  * Every process of a release holds a shared lock on its record, so a record without a lock belongs to a release that
  * has ended.
  */
-import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
-import { basename, join } from "node:path";
-import { holdsWithin, orElse, SECOND } from "../../base/mod.ts";
+import { closeSync, mkdirSync, openSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, holdsWithin, orElse, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
-import {
-  jsonIfReadable,
-  namesIfReadable,
-  textIfReadable,
-  tryLockExclusive,
-  tryLockShared,
-} from "../../host/sys/mod.ts";
+import { jsonIfReadable, namesIfReadable, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { openingTimeMs } from "../config/mod.ts";
 import { isInnerName } from "../format/mod.ts";
 import type { Package } from "../store/mod.ts";
@@ -22,8 +16,6 @@ import { LinkedFolder } from "./linked_folder.ts";
 /** The folder of the records, each named after its package. */
 const RECORDS_FOLDER = `.releases${HERE_SUFFIX}`;
 const RECORD_VERSION = 1;
-/** The single record of Cell 0.2.0: a package's hash and its names, separated by NUL. Its workers hold no lock. */
-const LEGACY_FILE = `.shown${HERE_SUFFIX}`;
 /** A process that keeps the links locked for longer is taken to hang, and must not keep others from starting. */
 const LOCK_WAIT_MS_MAX = 15 * SECOND;
 
@@ -43,12 +35,9 @@ export interface OtherRecord {
 /** The records in a working directory, as a process of the package `own` sees them. */
 export class LinkRecords {
   readonly #folder: string;
-  readonly #legacyFile: string;
 
-  /** `runsOtherRelease` says whether an instance of another release is alive, which may be one of Cell 0.2.0. */
-  constructor(workingFolder: string, private readonly own: Package, private readonly runsOtherRelease: () => boolean) {
+  constructor(private readonly workingFolder: string, private readonly own: Package) {
     this.#folder = join(workingFolder, RECORDS_FOLDER);
-    this.#legacyFile = join(workingFolder, LEGACY_FILE);
   }
 
   /** Keeps other processes from changing records and links, until the result is disposed of. */
@@ -63,13 +52,9 @@ export class LinkRecords {
   /** Records the own release as running, until the result is disposed of or this process ends. Needs the `lock`. */
   register(): Disposable {
     const { sha256, manifest: { tree, files } } = this.own;
-    const path = join(this.#folder, recordName(sha256));
-    if (!existsSync(path)) {
-      const seeds = Object.entries(tree?.writable ?? {}).flatMap(([name, seed]) => seed ? [[name, files[seed]]] : []);
-      const record: LinkRecord = { names: Object.keys(tree?.shown ?? {}), seeds: Object.fromEntries(seeds) };
-      new LinkedFolder(this.#folder).write(recordName(sha256), JSON.stringify({ version: RECORD_VERSION, ...record }));
-    }
-    const fd = openSync(path, "r");
+    const seeds = Object.entries(tree?.writable ?? {}).flatMap(([name, seed]) => seed ? [[name, files[seed]]] : []);
+    const record: LinkRecord = { names: Object.keys(tree?.shown ?? {}), seeds: Object.fromEntries(seeds) };
+    const fd = openSync(join(writeLinkRecord(this.workingFolder, sha256, record), recordName(sha256)), "r");
     tryLockShared(fd);
     return { [Symbol.dispose]: () => closeSync(fd) };
   }
@@ -80,10 +65,7 @@ export class LinkRecords {
 
   /** The records of all other packages. Needs the `lock`. */
   others(): OtherRecord[] {
-    return this.#otherPaths().map((path) => ({
-      path,
-      isRunning: path === this.#legacyFile ? this.runsOtherRelease() : orElse(() => isLocked(path), false),
-    }));
+    return this.#otherPaths().map((path) => ({ path, isRunning: orElse(() => isLocked(path), false) }));
   }
 
   #otherPaths(): string[] {
@@ -91,16 +73,24 @@ export class LinkRecords {
     const names = namesIfReadable(this.#folder).filter((name) =>
       name !== recordName(sha256) && name.endsWith(HERE_SUFFIX)
     );
-    const hasLegacy = existsSync(this.#legacyFile) && !textIfReadable(this.#legacyFile)?.startsWith(sha256);
-    return [...names.map((name) => join(this.#folder, name)), ...hasLegacy ? [this.#legacyFile] : []];
+    return names.map((name) => join(this.#folder, name));
   }
+}
+
+/** Writes the record of a package, unless it has one. Returns the folder of the records. */
+export function writeLinkRecord(workingFolder: string, sha256: string, record: LinkRecord): string {
+  const folder = new LinkedFolder(workingFolder);
+  const records = join(workingFolder, RECORDS_FOLDER);
+  if (!folder.makeFolder(RECORDS_FOLDER)) {
+    throw new CellError("FAILED_PRECONDITION", `${records} is no folder. Remove it`);
+  }
+  const name = join(RECORDS_FOLDER, recordName(sha256));
+  if (folder.entry(name) === undefined) folder.write(name, JSON.stringify({ version: RECORD_VERSION, ...record }));
+  return records;
 }
 
 /** Reads a record. A damaged one counts as empty, so its links stay. */
 export function readRecord({ path }: OtherRecord): LinkRecord {
-  if (basename(path) === LEGACY_FILE) {
-    return { names: textIfReadable(path)?.split("\0").filter(isInnerName).slice(1) ?? [], seeds: {} };
-  }
   const read = ({ names, seeds }: LinkRecord): LinkRecord => ({
     names: names.filter(isInnerName),
     seeds: { ...seeds },

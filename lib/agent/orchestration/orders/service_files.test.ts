@@ -69,7 +69,7 @@ inLongRun("a packed file is data only when the service has changed it, and a lin
   place.write("p/views/a.html", "packed");
   place.write("p/cell.toml", '[cell]\nfiles = ["views"]\n');
   const opened = await openPackage((await buildPackage(place.write("p/shop.ts", "export const f = () => 1;"))).sha256);
-  using _ = await linkFiles(opened, 1, () => expect.unreachable());
+  using _ = await linkFiles(opened, () => expect.unreachable());
   const link = join(dataDirectory("shop"), "views/a.html");
   expect(hasData("shop")).toBe(false);
   lutimesSync(link, 1, 1);

@@ -2,8 +2,9 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { succeeds } from "../../../base/mod.ts";
 import { home, recordsFile, stateFile } from "../../../host/home/mod.ts";
+import { SIDE_FILES } from "../../../migration/mod.ts";
 import { MANIFEST_FILE, verifiedPackage } from "../../../package/mod.ts";
-import { neededReleases, type ReleaseMarks, SIDE_FILES, StateStore, type StoredService } from "../../../state/mod.ts";
+import { neededReleases, type ReleaseMarks, StateStore, type StoredService } from "../../../state/mod.ts";
 import { unusableBackup } from "../backup_error.ts";
 import type { BackupEntry, BackupStore } from "./store_interface.ts";
 
@@ -37,8 +38,6 @@ export function* stateEntries(scratch: string): Generator<BackupEntry, void, voi
   const copy = join(scratch, STATE);
   StateStore.copy(stateFile(), copy);
   yield { path: STATE, source: copy };
-  // Include the JSON files beside `state.db` if they exist. They exist only while an older version of the agent runs.
-  for (const name of SIDE_FILES) yield { path: name, source: join(home(), name), mayGo: true };
   if (existsSync(recordsFile())) yield { path: RECORDS, source: recordsFile() };
 }
 

@@ -3,11 +3,11 @@ import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { withChecksum } from "./checksum.ts";
-import { StateStore } from "./mod.ts";
-import { TABLES_1 } from "./tables.ts";
-import { snapshotOf } from "./testing/sample_state.ts";
-import { StateFolder } from "./testing/state_folder.ts";
+import { StateStore } from "../state/mod.ts";
+import { withChecksum } from "../state/checksum.ts";
+import { snapshotOf } from "../state/testing/sample_state.ts";
+import { StateFolder } from "../state/testing/state_folder.ts";
+import { migrateState, TABLES_1 } from "./state_format_1.ts";
 
 const ORIGIN = { authority: "ed25519:00", service: "weather", release: 3, aliases: {} };
 const BY_HAND = { number: 1, package: "b".repeat(64), species: "2".repeat(16), env: { A: "1" } };
@@ -59,13 +59,18 @@ function format1(): StateFolder {
   return folder;
 }
 
+function migrated(folder: StateFolder, warn: (line: string) => void = () => {}): StateStore {
+  migrateState(folder.folder, warn);
+  return folder.open();
+}
+
 function sideFilesIn({ folder }: StateFolder): string[] {
   return readdirSync(folder).filter((name) => name.endsWith(".json"));
 }
 
 test("the side files and the marks among the variables move into the database", () => {
   using folder = format1();
-  const store = folder.open();
+  const store = migrated(folder);
   const beforeTakeover = { settings: { ...BOUNDS, swap: "beside", rules: {} }, releases: [BY_HAND] };
   expect(store.services()).toMatchObject([
     { name: "installed", replicas: 3, minReplicas: 1, maxReplicas: 6, releases: [{ marks: { origin: ORIGIN } }] },
@@ -90,27 +95,25 @@ test("the side files and the marks among the variables move into the database", 
 
 test("a crash at any step of the migration loses nothing", async () => {
   using whole = format1();
-  const expected = snapshotOf(whole.open());
-  const opener = join(import.meta.dir, "testing/crashing_opener.ts");
+  const expected = snapshotOf(migrated(whole));
+  const opener = join(import.meta.dir, "testing/crashing_migration.ts");
   const leftBehind = new Set<number>();
   for (let step = 1, hasCrashed = true; hasCrashed; step++) {
     using folder = format1();
-    const child = Bun.spawn([process.execPath, opener, folder.path, String(step)]);
+    const child = Bun.spawn([process.execPath, opener, folder.folder, String(step)]);
     hasCrashed = await child.exited !== 0;
     expect(child.signalCode).toBe(hasCrashed ? "SIGKILL" : null);
     leftBehind.add(sideFilesIn(folder).length);
-    expect(snapshotOf(folder.open())).toEqual(expected);
+    expect(snapshotOf(migrated(folder))).toEqual(expected);
     expect(sideFilesIn(folder)).toEqual([]);
   }
   expect([...leftBehind]).toEqual([3, 2, 1, 0]);
 });
 
-test("reading and copying leave the format alone, because an older agent may still use the file", () => {
+test("a state that is not migrated is refused with advice, and stays as it is", () => {
   using folder = format1();
-  using target = new StateFolder();
   const before = folder.contents();
-  StateStore.copy(folder.path, target.path);
-  for (const { path } of [folder, target]) expect(StateStore.read(path)[1]!.releases[0]!.marks.sealed).toBe("ab");
+  expect(() => StateStore.read(folder.path)).toThrow("The agent migrates it when it starts");
   expect(folder.contents()).toEqual(before);
 });
 
@@ -118,7 +121,7 @@ test("a damaged side file is named in the log, and the rest is migrated", () => 
   using folder = format1();
   writeFileSync(join(folder.folder, "scaling.json"), "{");
   const lines: string[] = [];
-  expect(folder.open({ log: (line) => lines.push(line) }).service("kept")!.swap).toBe("after");
+  expect(migrated(folder, (line) => lines.push(line)).service("kept")!.swap).toBe("after");
   expect(lines).toEqual([expect.stringContaining("scaling.json")]);
 });
 
@@ -126,25 +129,22 @@ test("a side file that the disk does not give stops the migration, and nothing c
   using folder = format1();
   rmSync(join(folder.folder, "scaling.json"));
   mkdirSync(join(folder.folder, "scaling.json"));
-  expect(() => folder.open()).toThrow("EISDIR");
+  expect(() => migrated(folder)).toThrow("EISDIR");
   rmSync(join(folder.folder, "scaling.json"), { recursive: true });
   expect(sideFilesIn(folder)).toHaveLength(2);
-  expect(folder.open().service("kept")!.swap).toBe("after");
+  expect(migrated(folder).service("kept")!.swap).toBe("after");
 });
 
-test.each([[0, true], [7, undefined]])(
-  "a copy of a state with the mark %d predates the sandbox: %p",
-  (mark, predates) => {
+test.each([[0, false, true], [0, true, undefined], [7, false, undefined], [0x5e40779, true, true]])(
+  "a state with the mark %d, beside the log of a sandbox (%p), predates the sandbox: %p",
+  (mark, hasLog, predates) => {
     using folder = format1();
-    using target = new StateFolder();
     {
       using database = new Database(folder.path);
       database.run(`PRAGMA user_version = ${mark}`);
     }
-    StateStore.copy(folder.path, target.path);
-    // The home that a backup is restored to may have run sandboxed services.
-    mkdirSync(join(target.folder, "logs"));
-    writeFileSync(join(target.folder, "logs/other@1.log.1"), "");
-    expect(target.open().service("old")!.releases[0]!.marks.predatesSandbox).toBe(predates as true | undefined);
+    mkdirSync(join(folder.folder, "logs"));
+    if (hasLog) writeFileSync(join(folder.folder, "logs/other@1.log.1"), "");
+    expect(migrated(folder).service("old")!.releases[0]!.marks.predatesSandbox).toBe(predates as true | undefined);
   },
 );

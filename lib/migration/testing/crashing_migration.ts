@@ -1,9 +1,9 @@
-/** `bun crashing_opener.ts PATH STEP` opens a state, and kills itself before its STEP-th statement or removal of a file. */
+/** `bun crashing_migration.ts HOME STEP` migrates a state, and kills itself before its STEP-th statement or removal of a file. */
 import { Database } from "bun:sqlite";
 import { mock } from "bun:test";
 import * as fs from "node:fs";
 
-const [path = "", step = ""] = process.argv.slice(2);
+const [root = "", step = ""] = process.argv.slice(2);
 let left = Number(step);
 
 function counted<Args extends unknown[], Result>(work: (...args: Args) => Result): (...args: Args) => Result {
@@ -15,6 +15,6 @@ function counted<Args extends unknown[], Result>(work: (...args: Args) => Result
 
 const original = { ...fs };
 await mock.module("node:fs", () => ({ ...original, rmSync: counted(original.rmSync) }));
-const { StateStore } = await import("../mod.ts");
+const { migrateState } = await import("../state_format_1.ts");
 Object.assign(Database.prototype, { run: counted(Database.prototype.run) });
-StateStore.open(path).close();
+migrateState(root, () => {});

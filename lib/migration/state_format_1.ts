@@ -1,17 +1,27 @@
 /**
- * Reads format 1 of `state.db`, which the released commits 5e40779 and fdf4ef19 wrote. The format lacks several fields,
+ * Migrates format 1 of `state.db`, which the released commits 5e40779 and fdf4ef19 wrote. The format lacks several fields,
  * so fdf4ef19 stores them in JSON files beside the database, and stores a release's marks among its environment
  * variables.
  */
 import type { Database } from "bun:sqlite";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode, orElse } from "../base/mod.ts";
 import type { Origin } from "../service/agent_api/mod.ts";
 import { ruleFlaw, rulesAfter, type ScalingRules, type SwapMode } from "../service/scaling_rules/mod.ts";
-import { releaseOf } from "./row_mapping.ts";
-import type { Deployment, ReleaseCode, ReleaseMarks, StoredService, StoredSettings } from "./stored_types.ts";
-import type { ReleaseRow, ServiceRow } from "./tables.ts";
+import { stateFile } from "../host/home/mod.ts";
+import {
+  type Deployment,
+  type NumberedService,
+  type ReleaseCode,
+  type ReleaseMarks,
+  releaseOf,
+  type ReleaseRow,
+  type ServiceRow,
+  StateStore,
+  type StoredSettings,
+  TABLES,
+} from "../state/mod.ts";
 
 /** The files beside a database of format 1. */
 export const SIDE_FILES = ["swaps.json", "scaling.json", "takeovers.json"] as const;
@@ -20,7 +30,38 @@ export const SIDE_FILES = ["swaps.json", "scaling.json", "takeovers.json"] as co
  * The SQLite `user_version` that marks a copy of `state.db` as written before Cell had a sandbox. Normally the home's
  * logs show that, but backups omit them.
  */
-export const PREDATES_SANDBOX_MARK = 0x5e40779;
+const PREDATES_SANDBOX_MARK = 0x5e40779;
+
+/** The tables of format 1. */
+export const TABLES_1: typeof TABLES = {
+  ...TABLES,
+  services: `CREATE TABLE services (
+  name TEXT PRIMARY KEY NOT NULL,
+  replicas INTEGER NOT NULL,
+  min_replicas INTEGER NOT NULL,
+  max_replicas INTEGER,
+  idle_ms REAL NOT NULL,
+  cpu_target REAL,
+  stopped INTEGER NOT NULL,
+  created_at INTEGER NOT NULL,
+  last_release INTEGER NOT NULL,
+  failure TEXT,
+  checksum TEXT NOT NULL
+) WITHOUT ROWID`,
+  releases: `CREATE TABLE releases (
+  service TEXT NOT NULL REFERENCES services (name) ON DELETE CASCADE,
+  number INTEGER NOT NULL,
+  package TEXT NOT NULL,
+  species TEXT NOT NULL,
+  env TEXT NOT NULL,
+  role TEXT NOT NULL,
+  parallel INTEGER NOT NULL,
+  observe_ms REAL NOT NULL,
+  created_at INTEGER NOT NULL,
+  checksum TEXT NOT NULL,
+  PRIMARY KEY (service, number)
+) WITHOUT ROWID`,
+};
 
 interface Format1Row extends Omit<ServiceRow, "settings" | "earlier"> {
   replicas: number;
@@ -39,14 +80,22 @@ interface Takeover extends Scaling {
   readonly swap: SwapMode;
 }
 
+/** Migrates the state in `root`, and removes the files beside it. Throws like `StateStore.open`. */
+export function migrateState(root: string, warn: (line: string) => void): void {
+  if (!existsSync(stateFile(root))) return;
+  StateStore.convert(stateFile(root), {
+    format: 1,
+    tables: TABLES_1,
+    read: (database) => readFormat1(database, root, warn),
+  });
+  // An earlier start may have crashed just after it committed the migration, so the files go in any case.
+  for (const name of SIDE_FILES) rmSync(join(root, name), { force: true });
+}
+
 /** The services of a database in `folder` whose rows have been checked. A side file that is damaged is left out with a warning. */
-export function readFormat1(
-  database: Database,
-  folder: string,
-  log: (line: string) => void,
-): (StoredService & { lastRelease: number })[] {
+function readFormat1(database: Database, folder: string, warn: (line: string) => void): NumberedService[] {
   const read = <Entry, Result>(name: typeof SIDE_FILES[number], convert: (entry: Entry) => Result) =>
-    readSideFile(join(folder, name), convert, log);
+    readSideFile(join(folder, name), convert, warn);
   const swaps = read("swaps.json", (mode: unknown): SwapMode => mode === "beside" || mode === "after" ? mode : "auto");
   const scalings = read("scaling.json", checkedScaling);
   const takeovers = read("takeovers.json", deploymentOf);
@@ -74,7 +123,7 @@ export function readFormat1(
  * Whether a home's services were only ever run by version 5e40779, which had no sandbox. Later agents set
  * `user_version` when they change the database, and create an empty `.log.1` for each sandboxed worker.
  */
-export function predatesSandbox(database: Database, folder: string): boolean {
+function predatesSandbox(database: Database, folder: string): boolean {
   const mark = database.query<{ user_version: number }, []>("PRAGMA user_version").get()!.user_version;
   if (mark !== 0) return mark === PREDATES_SANDBOX_MARK;
   const logs = join(folder, "logs");
@@ -128,7 +177,7 @@ function withMarks<Release extends Pick<ReleaseCode, "env"> & { marks?: ReleaseM
 function readSideFile<Entry, Result>(
   path: string,
   convert: (entry: Entry) => Result,
-  log: (line: string) => void,
+  warn: (line: string) => void,
 ): Map<string, Result> {
   try {
     const file = JSON.parse(readFileSync(path, "utf8")) as { format?: unknown; services?: Record<string, Entry> };
@@ -138,7 +187,7 @@ function readSideFile<Entry, Result>(
     if (errorCode(error) === "ENOENT") return new Map();
     // An I/O error may be temporary, and a migration that went on would delete the unread file.
     if (errorCode(error) !== undefined) throw error;
-    log(`warn: reading ${path}: ${(error as Error).message}. Deploy the services again to restore what it said.`);
+    warn(`reading ${path}: ${(error as Error).message}. Deploy the services again to restore what it said.`);
     return new Map();
   }
 }
