@@ -1,7 +1,7 @@
 import { createReadStream, openSync } from "node:fs";
-import { CellError, counted, formatSize, nameList, parseSizeBytes, tooOldFor, UsageError } from "../../lib/base/mod.ts";
+import { counted, formatSize, nameList, parseSizeBytes, UsageError } from "../../lib/base/mod.ts";
 import type { BundleReport } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
@@ -66,12 +66,7 @@ function importCommand(): AnyCommand {
 
 async function withAgent(ask: (agent: AgentClient) => Promise<BundleReport>): Promise<BundleReport> {
   await using agent = await connectToAgent();
-  try {
-    return await ask(agent);
-  } catch (error) {
-    if (!isTooOld(error)) throw error;
-    throw new CellError("FAILED_PRECONDITION", `${(await agent.status()).node} ${tooOldFor("bundles")}. Upgrade it`);
-  }
+  return await ask(agent);
 }
 
 function contentsOf({ events, acknowledged, records, packages, sealedFiles, isRenewal }: BundleReport): string {

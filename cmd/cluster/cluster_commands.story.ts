@@ -480,13 +480,13 @@ test("a node that is none, has failed, or cannot be reached is an error that say
 test("logs of another node are its agent's; a name that runs only elsewhere is answered with where", async () => {
   const vps = cluster.agent("vps");
   vps.services.set("hello", 1);
-  vps.answers.logs = async function* ({ follow }: { follow: boolean }) {
+  vps.answers.logsWithRequests = async function* ({ follow }: { follow: boolean }) {
     yield { instance: "hello@1", time: new Date(0), stream: "stdout", text: "greeting" };
     if (follow) await new Promise<never>(() => {});
   };
   const shown = await cluster.cell(["logs", "vps/hello", "-n", "5", "--instance", "1", "--since", "1h"]);
   expect(shown).toEqual({ exit: 0, stdout: "1970-01-01T00:00:00.000Z hello@1 greeting\n", stderr: "" });
-  expect(cluster.askedOf("logs", "vps")).toMatchObject([
+  expect(cluster.askedOf("logsWithRequests", "vps")).toMatchObject([
     { args: [{ service: "hello", last: 5, instance: 1, since: expect.any(Date), follow: false }] },
   ]);
   const options = ["-n", "5", "--instance", "1", "--since", "1h"];
@@ -515,7 +515,7 @@ test("a connection that is lost while something is asked through it is an error 
   expect(lost.exit).toBe(3);
   expect(lost.stderr).toContain("the connection to the nucleus of node vps was lost: ");
   expect(lost.stderr).toContain("the cable was pulled");
-  vps.answers.logs = async function* () {
+  vps.answers.logsWithRequests = async function* () {
     yield { instance: "hello@1", time: new Date(0), stream: "stdout", text: "greeting" };
     await new Promise<never>(() => {});
   };

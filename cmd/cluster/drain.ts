@@ -1,5 +1,5 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectFleet, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectFleet } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -55,9 +55,7 @@ export function command(program: Program): AnyCommand {
       const copied = remaining.length > 0 ? [] : (await agent.fleet()).services.filter(({ copies }) => copies);
       if (copied.length > 0) await settleStoreMembers(printingContext(agent), () => openStore(program), name);
       warn([...neededCopyWarnings(copied, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)]);
-      const problem = remaining.length > 0
-        ? await unlessTooOld(agent.handOverAfterDrain())
-        : await handOverEvents(agent, name, nodeId);
+      const problem = remaining.length > 0 ? await agent.handOverAfterDrain() : await handOverEvents(agent, name);
       if (problem && !leaveData) {
         const advice = "Its kept services have moved, and its agent keeps trying to move the events. " +
           "Drain it again later, or with --leave-data to go on without them";

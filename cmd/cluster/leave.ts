@@ -1,6 +1,6 @@
-import { CellError, conditionFor } from "../../lib/base/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
 import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { handOverEvents } from "../events/departing_node.ts";
@@ -9,6 +9,8 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { decommissionRole } from "../../lib/deploy/rollout/mod.ts";
 import { printJson } from "../terminal/stdout.ts";
+
+const RETURN_ADVICE = "Waiting events are delivered after `cell join`";
 
 /** `cell leave` */
 export function command(program: Program): AnyCommand {
@@ -42,8 +44,8 @@ export function command(program: Program): AnyCommand {
         );
       }
       for (const { name } of program.roles) await decommissionRole(program, agent, name, undefined);
-      const eventProblem = await handOverEvents(agent, node, nodeId);
-      const eventWarnings = eventProblem === undefined ? [] : [`${eventProblem}. ${await returnAdvice(agent)}`];
+      const eventProblem = await handOverEvents(agent, node);
+      const eventWarnings = eventProblem === undefined ? [] : [`${eventProblem}. ${RETURN_ADVICE}`];
       const warnings = [
         ...eventWarnings,
         ...onlyDataWarnings(kept, nodeId),
@@ -54,12 +56,4 @@ export function command(program: Program): AnyCommand {
       say(`node ${node} has left cluster ${shortNodeId(cluster)}; \`cell join\` brings it back`);
       warn(warnings);
     });
-}
-
-/** Says how the events that stay on the node reach the cluster's handlers after its return. */
-async function returnAdvice(agent: AgentClient): Promise<string> {
-  const keepsWaiting = await unlessTooOld(agent.unfitFor([conditionFor("0.4.0")])) === null;
-  if (keepsWaiting) return "Waiting events are delivered after `cell join`";
-  return "This older agent turns waiting events for other nodes into dead letters, which expire. " +
-    "After `cell join`, run `cell events retry --all`";
 }

@@ -1,6 +1,6 @@
 import type { Coordinates, Member } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, toCellError, UsageError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { CoordinateSnapshot, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { nearestOf } from "../../lib/vivaldi/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -99,8 +99,8 @@ function tripOf(from: Member, to: Member, estimate: Estimate | undefined): Round
 }
 
 /**
- * Measures the round trip between two nodes. If this node is one of them it measures itself, because the other may be
- * older or may refuse remote management.
+ * Measures the round trip between two nodes. If this node is one of them it measures itself, because the other may
+ * refuse remote management.
  */
 async function measure(own: AgentClient, from: Member, to: Member): Promise<number> {
   const gone = [from, to].find(({ state }) => state === "failed" || state === "left");
@@ -108,16 +108,6 @@ async function measure(own: AgentClient, from: Member, to: Member): Promise<numb
     throw new CellError("UNAVAILABLE", `measuring the round trip: node ${gone.name} has ${gone.state}`);
   }
   if (from.isSelf || to.isSelf) return await own.measureRtt(from.isSelf ? to.id : from.id);
-  try {
-    return await measureOn(from, to);
-  } catch (error) {
-    // An older agent cannot measure, but it answers probes, so measure in the other direction.
-    if (toCellError(error).code !== "NOT_FOUND") throw error;
-    return await measureOn(to, from);
-  }
-}
-
-async function measureOn(from: Member, to: Member): Promise<number> {
   await using remote = await connectToAgent({ node: from.id });
   return await remote.measureRtt(to.id);
 }

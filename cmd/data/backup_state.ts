@@ -1,20 +1,20 @@
 import { counted, toCellError } from "../../lib/base/mod.ts";
 import { BEHIND_MS_MAX, lackingFilesOf, lackingText } from "../../lib/data/backup/mod.ts";
 import type { BackupState } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { formatDuration } from "../options/duration.ts";
 import { localTime } from "../options/time.ts";
 
 const NAMED_FILES_MAX = 20;
 
 /**
- * Asks the data's owner about the state of the backup for a time. If the backup or the owner is too old to tell, the
+ * Asks the data's owner about the state of the backup for a time. If the backup is too old to tell, the
  * files that are unprotected now count as lacking.
  */
 export async function askBackupState(agent: AgentClient, service: string, at: Date | undefined): Promise<BackupState> {
-  const [state] = await Array.fromAsync(agent.backupState(service, at)).catch((error: unknown) =>
-    isTooOld(error) ? [] : [ignoreUnreadable(error)]
-  );
+  const [state] = await Array.fromAsync(agent.backupState(service, at)).catch((
+    error: unknown,
+  ) => [ignoreUnreadable(error)]);
   return {
     ...state,
     lacking: state?.lacking ?? lackingFilesOf((await agent.dataStatus(service)).owned?.unprotected ?? []),

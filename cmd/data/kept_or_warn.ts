@@ -1,6 +1,6 @@
 import { Deadline, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { KeptService } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { warn } from "../terminal/warn.ts";
 
 /** The timeout for listing them when a command checks their data. A newly started agent needs seconds to answer. */
@@ -16,8 +16,8 @@ export async function keptOrWarn(
   onWarning: (line: string) => void = (line) => warn([line]),
 ): Promise<KeptService[]> {
   try {
-    const fleet = await new Deadline(timeoutMs).within(unlessTooOld(agent.fleet()), "listing them");
-    return fleet?.services ?? [];
+    const fleet = await new Deadline(timeoutMs).within(agent.fleet(), "listing them");
+    return fleet.services;
   } catch (error) {
     onWarning(`the data of kept services was not checked: ${toCellError(error).message}`);
     return [];

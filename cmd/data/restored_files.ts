@@ -1,6 +1,6 @@
 /** Compares the files that `cell restore` has brought to one node with the most recent copy of the other nodes. */
 import { BEHIND_MS_MAX } from "../../lib/data/backup/mod.ts";
-import { connectToAgent, type DataSurvey, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, type DataSurvey } from "../../lib/service/agent_client/mod.ts";
 import { localTime } from "../options/time.ts";
 
 /**
@@ -56,5 +56,5 @@ export async function lastReceived(
   { nodeId }: DataSurvey["nodes"][number],
 ): Promise<Date | undefined> {
   await using agent = await connectToAgent({ node: nodeId });
-  return await unlessTooOld(agent.copyReceivedAt(service)) ?? undefined;
+  return await agent.copyReceivedAt(service) ?? undefined;
 }

@@ -103,7 +103,7 @@ function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey
     );
   }
   if (furthest === undefined) {
-    throw new CellError("UNAVAILABLE", `no node reports on its copy: ${silent[0]?.reason ?? "all are too old"}`);
+    throw new CellError("UNAVAILABLE", `no node reports on its copy: ${silent[0]?.reason ?? "none has the service"}`);
   }
 }
 

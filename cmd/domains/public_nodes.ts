@@ -9,7 +9,7 @@ import {
   toCellError,
 } from "../../lib/base/mod.ts";
 import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 
 const ANSWER_MS_MAX = 15 * SECOND;
@@ -56,7 +56,7 @@ export class PublicNodes implements AsyncDisposable {
     await mapConcurrent(asked, NODES_AT_ONCE, async ({ id, name, isSelf }) => {
       try {
         const agent = isSelf ? own : await found.#connect(id);
-        const status = await unlessTooOld(agent.publicNode());
+        const status = await agent.publicNode();
         if (status) found.nodes.push({ id, agent, status });
       } catch (error) {
         found.silent.push(`${name} runs a gateway, and does not report its domains: ${toCellError(error).message}`);

@@ -1,9 +1,8 @@
 import { CellError, counted, didYouMean } from "../../lib/base/mod.ts";
 import type { DeadLetter } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
-import { warn } from "../terminal/warn.ts";
 import { waitReason } from "./backlog_reasons.ts";
 import { isHandlerListed } from "../options/service_name.ts";
 import { reportGaps, shutDownNodes } from "../command/incomplete_answer.ts";
@@ -13,19 +12,11 @@ export async function listDeadLetters(agent: AgentClient): Promise<DeadLetter[]>
   const all: DeadLetter[] = [];
   const shutDown = shutDownNodes(await agent.members());
   reportGaps(shutDown.map((node) => `the list may lack dead letters of ${node}: it was shut down, or has left`));
-  try {
-    for await (const { letters, problem } of agent.allDeadLetters()) {
-      all.push(...letters);
-      if (problem !== null) reportGaps([`the list may lack dead letters of ${problem}`]);
-    }
-    return all.sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
-  } catch (error) {
-    if (!isTooOld(error)) throw error;
-    const total = (await agent.eventsStatus()).handlers.reduce((sum, { dead }) => sum + dead, 0);
-    const newest = await agent.deadLetters();
-    if (total > newest.length) warn([`this older agent leaves out ${counted(total - newest.length, "dead letter")}`]);
-    return newest;
+  for await (const { letters, problem } of agent.allDeadLetters()) {
+    all.push(...letters);
+    if (problem !== null) reportGaps([`the list may lack dead letters of ${problem}`]);
   }
+  return all.sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
 }
 
 /**

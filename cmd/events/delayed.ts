@@ -1,6 +1,5 @@
 import { sum } from "../../lib/base/mod.ts";
 import type { DelayedStatus } from "../../lib/service/agent_api/mod.ts";
-import { withoutEvents } from "../../lib/service/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { formatDuration } from "../options/duration.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -8,7 +7,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
-import { askEvents } from "./agent_query.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { isListed } from "../options/service_name.ts";
 import { stagedEvent } from "../../lib/schema/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
@@ -23,10 +22,12 @@ export function delayedCommand(): AnyCommand {
     .argument("[event]", "the name of an event", (name) => stagedEvent(name, currentStage()))
     .option("--json", "print [{ id, event, key, node, dueAt }]")
     .action(async (name, _, delayed) => {
-      const [{ events: all, silent }, counts, members] = await askEvents(
-        "listing delayed events",
-        (agent) => Promise.all([agent.delayedEvents(name), agent.delayedStatus(), agent.members()]),
-      );
+      await using agent = await connectToAgent();
+      const [{ events: all, silent }, counts, members] = await Promise.all([
+        agent.delayedEvents(name),
+        agent.delayedStatus(),
+        agent.members(),
+      ]);
       const events = all.filter(({ event }) => isListed(event));
       const columns = leftColumns(["ID", "EVENT", "KEY", "NODE", "DUE"]);
       const rows = events.map(({ id, event, key, node, dueAt }) => [id, event, key ?? "-", node, timeText(dueAt)]);
@@ -53,10 +54,4 @@ export function timeText(time: Date, timeZone = "UTC"): string {
   const distance = aheadMs >= 0 ? `in ${formatDuration(aheadMs)}` : `${formatDuration(-aheadMs)} ago`;
   // Swedish dates are written as in ISO 8601.
   return `${time.toLocaleString("sv", { timeZone })} ${timeZone} (${distance})`;
-}
-
-/** Returns an empty list if the error means that the agent is too old for the method. Rethrows any other error. */
-export function noneIfOld(error: unknown): never[] {
-  if (withoutEvents("", error) === undefined) throw error;
-  return [];
 }

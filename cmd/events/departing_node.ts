@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { answerWithin, counted, nameList, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/host/home/mod.ts";
 import type { EventTotals } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, isTooOld, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
@@ -14,7 +14,7 @@ const COUNT_MS_MAX = 5 * SECOND;
  * Moves the events on `agent`'s node to another node, and prints the result. Returns the problem if some events could
  * not be moved.
  */
-export async function handOverEvents(agent: AgentClient, name: string, nodeId: string): Promise<string | undefined> {
+export async function handOverEvents(agent: AgentClient, name: string): Promise<string | undefined> {
   try {
     const { to, moved, left, problem } = (await Array.fromAsync(agent.handOverEvents()))[0]!;
     if (totalsText(moved) !== "") say(`${name} has handed ${totalsText(moved)} to ${to}`);
@@ -23,12 +23,7 @@ export async function handOverEvents(agent: AgentClient, name: string, nodeId: s
     warn([`${onlyCopyText(name, left)}: their handlers run only there`]);
     return undefined;
   } catch (error) {
-    if (!isTooOld(error)) return `the events of ${name} were not handed over: ${toCellError(error).message}`;
-    await using own = await connectToAgent();
-    const totals = await unlessTooOld(own.eventTotals(nodeId));
-    if (!totals) warn(await stayingEvents(own, name, nodeId));
-    if (!totals || totalsText(totals) === "") return undefined;
-    return `${onlyCopyText(name, totals)}: its agent is too old to hand them over`;
+    return `the events of ${name} were not handed over: ${toCellError(error).message}`;
   }
 }
 

@@ -1,6 +1,6 @@
 import { CellError, didYouMean, UsageError } from "../../lib/base/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -8,8 +8,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { listDeadLetters, retryAll } from "./all_dead_letters.ts";
-import { askEvents } from "./agent_query.ts";
-import { delayedCommand, delayedLine, noneIfOld } from "./delayed.ts";
+import { delayedCommand, delayedLine } from "./delayed.ts";
 import { runCommand, scheduleLine } from "./schedules.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
 import { withReasons } from "./backlog_reasons.ts";
@@ -43,20 +42,14 @@ export function command(): AnyCommand {
 }
 
 async function showStatus(json: boolean): Promise<void> {
-  const { handlers, silent, parties, delayed, schedules } = await askEvents("listing events", async (agent) => {
-    const [{ handlers, silent }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
-    const [delayed, schedules] = await Promise.all([
-      agent.delayedStatus().catch(noneIfOld),
-      agent.schedules().catch(noneIfOld),
-    ]);
-    return {
-      handlers: await withReasons(agent, handlers.filter(isHandlerListed), parties),
-      silent: [...silent, ...shutDownNodes(await agent.members())],
-      parties: parties.filter(({ service }) => isListed(service)),
-      delayed: delayed.filter(({ event }) => isListed(event)),
-      schedules: schedules.filter(isHandlerListed),
-    };
-  });
+  await using agent = await connectToAgent();
+  const [status, allParties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
+  const [allDelayed, allSchedules] = await Promise.all([agent.delayedStatus(), agent.schedules()]);
+  const handlers = await withReasons(agent, status.handlers.filter(isHandlerListed), allParties);
+  const silent = [...status.silent, ...shutDownNodes(await agent.members())];
+  const parties = allParties.filter(({ service }) => isListed(service));
+  const delayed = allDelayed.filter(({ event }) => isListed(event));
+  const schedules = allSchedules.filter(isHandlerListed);
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
   if (silent.length > 0) reportGaps([`the events of ${silent.join(", ")} are not counted: no answer came`]);
@@ -83,10 +76,9 @@ function deadCommand(): AnyCommand {
     .argument("[id]", "the id of an event")
     .option("--json", "print [{ id, event, handler, attempts, code, error, ... }]")
     .action(async (id, _, dead) => {
-      const letters = await askEvents(
-        "listing dead letters",
-        async (agent) =>
-          (await (id === undefined ? listDeadLetters(agent) : agent.deadLetters(id))).filter(isHandlerListed),
+      await using agent = await connectToAgent();
+      const letters = (await (id === undefined ? listDeadLetters(agent) : agent.deadLetters(id))).filter(
+        isHandlerListed,
       );
       if (id !== undefined && letters.length === 0) {
         throw new CellError("NOT_FOUND", `there is no dead letter ${id}: cell events dead lists them`);
@@ -124,17 +116,15 @@ function settleCommand(action: keyof typeof SETTLE): AnyCommand {
   }
   return command.action(async (ids, options, settle) => {
     const { json } = settle.optsWithGlobals();
-    if ("all" in options) {
-      return await askEvents(
-        "cell events retry --all",
-        (agent) => retryAll(agent, ids.map(stagedHandler), json === true),
-      );
+    if (ids.length === 0 && !("all" in options)) {
+      throw new UsageError(`name the id of an event${action === "retry" ? ", or use --all" : ""}`);
     }
-    if (ids.length === 0) throw new UsageError(`name the id of an event${action === "retry" ? ", or use --all" : ""}`);
-    if (currentStage() !== undefined) await askEvents(`cell events ${action}`, (agent) => assertInStage(agent, ids));
+    await using agent = await connectToAgent();
+    if ("all" in options) return await retryAll(agent, ids.map(stagedHandler), json === true);
+    if (currentStage() !== undefined) await assertInStage(agent, ids);
     const settled = [];
     for (const id of new Set(ids)) {
-      const handlers = await askEvents(`cell events ${action}`, (agent) => agent[`${action}Event`](id));
+      const handlers = await agent[`${action}Event`](id);
       settled.push({ id, handlers });
       if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
     }

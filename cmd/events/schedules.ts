@@ -3,7 +3,7 @@ import type { ScheduleStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { askEvents } from "./agent_query.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { timeText } from "./delayed.ts";
 import { stagedHandler } from "../options/service_name.ts";
 
@@ -17,7 +17,8 @@ export function runCommand(): AnyCommand {
     .argument("<handler>", "SERVICE.METHOD, or SERVICE", stagedHandler)
     .option("--json", "print { id }")
     .action(async (handler, _, run) => {
-      const id = await askEvents(`running ${handler}`, (agent) => agent.runSchedule(handler));
+      await using agent = await connectToAgent();
+      const id = await agent.runSchedule(handler);
       await (run.optsWithGlobals().json ? printJson({ id }) : printLines([id]));
       if (!run.optsWithGlobals().json) {
         say(`cell events shows its result, and cell logs ${handler.split(".")[0]} its output`);

@@ -1,6 +1,6 @@
 import { CellError, hasReason, toCellError } from "../../lib/base/mod.ts";
 import type { ExecControl, ExecEvent, ExecRequest, TerminalSize } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { SignalRelay } from "../process/signal_relay.ts";
@@ -41,11 +41,6 @@ export function command(): AnyCommand {
       try {
         const request = { service, command: words, ...terminal && { terminal } };
         await relay(agent, inside ? "execInside" : "exec", request);
-      } catch (error) {
-        if (!isTooOld(error)) throw error;
-        const { node } = await agent.status();
-        const feature = inside ? "cell exec --inside" : "cell exec";
-        throw new CellError("FAILED_PRECONDITION", `${node} runs a cell that is too old for ${feature}. Upgrade it`);
       } finally {
         if (terminal) process.stdin.setRawMode(false);
       }

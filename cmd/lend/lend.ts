@@ -1,5 +1,5 @@
-import { CellError, parsePercentage, parseSizeBytes, publicKeyIn, UsageError } from "../../lib/base/mod.ts";
-import { type AgentClient, connectToAgent, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import { parsePercentage, parseSizeBytes, publicKeyIn, UsageError } from "../../lib/base/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
@@ -57,11 +57,7 @@ export function command(): AnyCommand {
 
 async function ask<T>(work: (agent: AgentClient) => Promise<T>): Promise<T> {
   await using agent = await connectToAgent();
-  return await work(agent).catch((error: unknown) => {
-    if (!isTooOld(error)) throw error;
-    const why = "lending: the agent is of an earlier version. To replace it: cell restart nucleus";
-    throw new CellError("FAILED_PRECONDITION", why, { cause: error });
-  });
+  return await work(agent);
 }
 
 /** A key need not be trusted, so that lending can be ended after the trust. */

@@ -1,9 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { ClusterKey } from "../../lib/backup/cluster/place/mod.ts";
-import { CellError, MINUTE, MS, nameList, pollWithin, tooOldFor, UsageError } from "../../lib/base/mod.ts";
+import { CellError, MINUTE, MS, nameList, pollWithin, UsageError } from "../../lib/base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
-import type { ClusterBackupStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { askBackup, backupLines, type BackupReport } from "../observe/cluster_backup_lines.ts";
 import { parsePlace, takePlaceSecrets } from "../restore/place_options.ts";
@@ -27,7 +26,7 @@ export async function backUpToPlace(word: string, { envFile, json }: BackupToOpt
   const place = parsePlace(word);
   const { variables, key: givenKey } = takePlaceSecrets(place, envFile);
   await using agent = await connectToAgent({ timeoutMs: 2 * FIRST_UPLOAD_MS_MAX });
-  const before = await presentBackup(agent);
+  const before = await agent.clusterBackup();
   const newKey = givenKey === undefined && before?.place !== place ? generateKey() : undefined;
   const key = givenKey ?? newKey;
   const request = { place, variables, keys: key === undefined ? null : (await ClusterKey.derive(key)).writerKeys };
@@ -55,16 +54,10 @@ export async function backUpToPlace(word: string, { envFile, json }: BackupToOpt
 
 async function stopBackup(json: true | undefined): Promise<void> {
   await using agent = await connectToAgent();
-  const before = await presentBackup(agent);
+  const before = await agent.clusterBackup();
   await agent.stopClusterBackup();
   say(before === null ? "the cluster has no backup" : `the backup has ended, and ${before.place} stays as it is`);
   if (json) await printJson({ place: before?.place ?? null });
-}
-
-async function presentBackup(agent: AgentClient): Promise<ClusterBackupStatus | null> {
-  const status = await unlessTooOld(agent.clusterBackup());
-  if (status !== undefined) return status;
-  throw new CellError("FAILED_PRECONDITION", `the node ${tooOldFor("cell backup --to")}. Run cell upgrade`);
 }
 
 /** Returns 160 random bits, in groups that a person can copy. */

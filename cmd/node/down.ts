@@ -78,7 +78,7 @@ async function stayingData(agent: AgentClient): Promise<string[]> {
 
 async function connectOrAbsent(timeoutMs: number): Promise<AgentClient | undefined> {
   try {
-    return await connectToAgent({ timeoutMs });
+    return await connectToAgent({ timeoutMs, acceptsAnyVersion: true });
   } catch (error) {
     if (isAbsent(error)) return undefined;
     throw error;

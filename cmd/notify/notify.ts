@@ -1,6 +1,6 @@
 import { CellError, counted, UsageError } from "../../lib/base/mod.ts";
 import type { NotifyStatus, NotifyTarget, NotifyUrl } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
@@ -95,9 +95,7 @@ function testCommand(): AnyCommand {
 
 async function ask<Answer>(call: (agent: AgentClient) => Promise<Answer>): Promise<Answer> {
   await using agent = await connectToAgent();
-  const answer = await unlessTooOld(call(agent));
-  if (answer !== undefined) return answer;
-  throw new CellError("FAILED_PRECONDITION", "the running agent is too old for cell notify: cell restart nucleus");
+  return await call(agent);
 }
 
 async function showStatus(status: NotifyStatus, action: { optsWithGlobals(): object }): Promise<void> {

@@ -5,7 +5,6 @@ import { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } fr
 import { CellError } from "../../lib/base/mod.ts";
 import { cacheDirectory } from "../../lib/host/home/mod.ts";
 import type { RpcClient } from "../../lib/rpc/mod.ts";
-import { ignoreOlderServer } from "../../lib/service/agent_client/mod.ts";
 import type { BackupPiece } from "./protocol.ts";
 
 /**
@@ -21,16 +20,13 @@ export async function* sendBackup(options: BackupOptions): AsyncGenerator<Backup
 
 /** Saves a backup of the server's node in a file of this machine. */
 export function fetchBackup(session: RpcClient, path: string, options: BackupOptions): Promise<WrittenBackup> {
-  const fetch = async (method: string, draft: string): Promise<NonNullable<BackupPiece["summary"]>> => {
-    const pieces = session.stream(method, [options.keys ?? false, options.data ?? true]);
+  const fetch = async (draft: string): Promise<NonNullable<BackupPiece["summary"]>> => {
+    const pieces = session.stream("backupWithHoles", [options.keys ?? false, options.data ?? true]);
     for await (const { bytes, summary } of pieces as AsyncIterable<BackupPiece>) {
       appendFileSync(draft, bytes, { mode: 0o600 });
       if (summary !== undefined) return summary;
     }
     throw new CellError("DATA_LOSS", "the server did not send all of it");
   };
-  return receiveBackup(
-    path,
-    async (draft) => await fetch("backupWithHoles", draft).catch(ignoreOlderServer) ?? await fetch("backup", draft),
-  );
+  return receiveBackup(path, fetch);
 }

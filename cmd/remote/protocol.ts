@@ -82,7 +82,6 @@ export const SESSION_SCHEMA: Schema = finishSchema({
     connect: { params: [service, input], result: bytes, resultStream: true },
     hasEvents: { params: [], result: boolean },
     foundStore: { params: [], result: text },
-    backup,
     backupWithHoles: backup,
     run: {
       params: [{ name: "request", type: request }, input],

@@ -49,6 +49,7 @@ function shareOf(client: RpcClient): AgentConnection {
   const closed = new AbortController();
   const { signal } = closed;
   return {
+    hello: () => client.hello(),
     call: (method, args, options) => client.call(method, args, { ...options, signal }),
     stream: (method, args) => client.stream(method, args, { signal }),
     close: () => Promise.resolve(closed.abort()),

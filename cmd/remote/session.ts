@@ -1,10 +1,11 @@
-import { CellError, hasReason, toCellError, withReason } from "../../lib/base/mod.ts";
+import { CellError, hasReason, toCellError } from "../../lib/base/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
 import { SET_SUDO_PROMPT, SUDO, SUDO_END } from "./sudo_password.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY } from "./setup_layout.ts";
+import { REPLACE_ADVICE } from "../../lib/service/agent_client/mod.ts";
 import { lossReason } from "../../lib/net/mod.ts";
 
 /** The usual install folders of `cell`, which may be missing from the PATH of an ssh command. */
@@ -77,9 +78,7 @@ function startFailure(ssh: Ssh, failure: CellError): CellError {
   if (hasReason(failure, "no-terminal")) return new CellError("FAILED_PRECONDITION", failure.message);
   // Only the output of the other machine's `cell` tells this.
   if (!failure.message.includes(`no command "${SERVER_COMMAND}"`)) return failure;
-  return withReason(unusable(ssh, `its cell is too old for --remote. Upgrade cell on ${ssh.host}`), {
-    kind: "no-remote",
-  });
+  return unusable(ssh, `its cell is too old for --remote. ${REPLACE_ADVICE}`);
 }
 
 function unusable({ host }: Ssh, reason: string): CellError {

@@ -10,7 +10,7 @@ import {
 } from "../../lib/base/mod.ts";
 import { joinWarnings } from "../../lib/deploy/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, askFleet, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, askFleet, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
@@ -91,7 +91,7 @@ export async function connectToMember(host: string, isDryRun: boolean): Promise<
       const targets = nodePort === null ? [] : addresses.map((address) => formatAddress(address, nodePort));
       const isReached = await holdsWithin(CONTACT_MS_MAX, async () => {
         if ((await agent.members()).some(({ id, state }) => id === nodeId && state === "alive")) return true;
-        for (const target of targets) await unlessTooOld(agent.dialMember(target));
+        for (const target of targets) await agent.dialMember(target);
         return false;
       }, { intervalMs: CONTACT_POLL_MS });
       if (isReached) return [];

@@ -63,9 +63,6 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
         return node ?? "";
       },
       /** Sends a backup in the format that every client reads. */
-      async *backup(keys: boolean, data: boolean) {
-        yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data, holes: false });
-      },
       async *backupWithHoles(keys: boolean, data: boolean) {
         yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data });
       },

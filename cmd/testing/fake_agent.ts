@@ -31,6 +31,33 @@ export interface FakeWorld {
   catalog(): CatalogInstance[];
 }
 
+/** The queries that an agent of a test answers with an empty list, and with null. */
+const EMPTY_LISTS: readonly (keyof AgentMethods)[] = [
+  "appMembers",
+  "packagedApps",
+  "origins",
+  "releases",
+  "sites",
+  "publicPorts",
+  "look",
+  "secretsLostWith",
+  "ownedData",
+  "secrets",
+  "sandboxWarnings",
+  "serviceImports",
+];
+const NULLS: readonly (keyof AgentMethods)[] = [
+  "kept",
+  "waitingApp",
+  "unfitFor",
+  "clusterBackup",
+  "latestPackage",
+  "gap",
+  "portNews",
+  "offerNews",
+  "publicNode",
+];
+
 export const SPECIES = "a7474d0577529b8c";
 
 /** An agent that remembers what it was asked, and believes that everything it is told happens at once. */
@@ -41,7 +68,28 @@ export class FakeAgent {
   readonly packages = new Map<string, number>();
   answers: Answers = {};
   /** Of what it has no method of that name for. */
-  readonly #byItself: Answers = { services: () => this.#servedAnywhere() };
+  readonly #byItself: Answers = {
+    ...Object.fromEntries(EMPTY_LISTS.map((method) => [method, () => []])),
+    ...Object.fromEntries(NULLS.map((method) => [method, () => null])),
+    services: () => this.#servedAnywhere(),
+    whereabouts: () => ({ absence: null, deployedOn: [], filesOn: [] }),
+    fleet: () => ({
+      services: [],
+      nodes: [],
+      refused: { malformed: 0, oversized: 0, forged: 0, future: 0, stranger: 0, surplus: 0 },
+    }),
+    findings: () =>
+      this.network.warning === null ? [] : [{ code: "clock-skewed", severity: "warning", text: this.network.warning }],
+    handOverEvents: async function* () {
+      const none = { waiting: 0, delayed: 0, dead: 0 };
+      yield await Promise.resolve({ to: null, moved: none, left: none, problem: null });
+    },
+    attributeRelease: () => {},
+    previewDeploy: ({ service }: DeployRequest) => ({ service, isNew: !this.services.has(service), changes: [] }),
+    previewKeep: ({ service }: DeployRequest) => ({ service, isNew: false, changes: [] }),
+    deployScaled: (request: DeployRequest) =>
+      (this.answers.deploy as FakeAgent["deploy"] | undefined ?? this.deploy.bind(this))(request),
+  };
   network: NetworkCondition = { state: "on", problem: null, warning: null };
 
   constructor(readonly member: Member, private readonly world: FakeWorld) {}

@@ -44,9 +44,7 @@ if back=$("$new" __upgrade back 2>&1 9<&-); then back="The node was put back, an
 else back="Putting the node back failed, too: $back"; fi
 echo "$reason. $back" | tr '\\n' ' ' >&2; exit 1`;
 
-/**
- * Upgrades the node of `host` over ssh, because its agent is too old to receive a binary, or may not replace its own.
- */
+/** Upgrades the node of `host` over ssh, because its agent may not replace its own binary. */
 export async function upgradeOverSsh(host: string, target: Target): Promise<void> {
   const shell = new HostShell(host);
   const [platform = "", ownHome] = (await shell.run(`${PLATFORM_SCRIPT}\n${HOME_SCRIPT}`)).trim().split("\n");

@@ -1,4 +1,4 @@
-import { counted, hasReason } from "../../lib/base/mod.ts";
+import { counted } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { checkedHost } from "../remote/remote_option.ts";
@@ -22,7 +22,7 @@ export function command(program: Program): AnyCommand {
     examples: [
       ["cell upgrade --remote root@vps", "to the version of this cell"],
       ["cell upgrade --from dist/release", "to the version of a release"],
-      ["cell upgrade --ssh pi@attic", "with a node of an early release"],
+      ["cell upgrade --ssh pi@attic", "with a node whose binary is root's"],
     ],
     notes: "Run it again for nodes that were not reachable. See `cell help guide upgrading`.",
   })
@@ -35,13 +35,9 @@ export function command(program: Program): AnyCommand {
     .action(async ({ from, remote, ssh = [], allowDowngrade = false, yes, json }) => {
       const target = targetOf(from, allowDowngrade);
       const sshHosts = ssh.map((host) => checkedHost(host, "--ssh"));
-      const isConnected = remote === undefined || await connect(checkedHost(remote, "--remote"));
-      if (isConnected) await confirmChanges(yes);
+      if (remote !== undefined) await connect(checkedHost(remote, "--remote"));
+      await confirmChanges(yes);
       for (const host of sshHosts) await upgradeOverSsh(host, target);
-      if (!isConnected) {
-        await upgradeOverSsh(remote, target);
-        await runInSession(remote, "client", ["upgrade"]);
-      }
       const results = await upgradeCluster(program, remote ?? THIS_MACHINE, target);
       if (json) await printJson(results);
       else await printLines(results.map(lineOf));
@@ -78,14 +74,7 @@ async function confirmChanges(isConfirmed: true | undefined): Promise<void> {
   await confirm("cell help guide changelog has all changes, each with its step.", isConfirmed || !process.stdin.isTTY);
 }
 
-/** Connects to `host`. Returns false if its Cell is too old for `--remote`. */
-async function connect(host: string): Promise<boolean> {
+async function connect(host: string): Promise<void> {
   await shareConnection(host);
-  try {
-    await runInSession(host, "client", ["upgrade"]);
-    return true;
-  } catch (error) {
-    if (!hasReason(error, "no-remote")) throw error;
-    return false;
-  }
+  await runInSession(host, "client", ["upgrade"]);
 }

@@ -1,13 +1,7 @@
 import { blockingFindings, lacksCopies, lacksNodes } from "../../lib/agent/upgrade/mod.ts";
 import { CellError, MINUTE, NOT_REACHABLE, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Finding, Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
-import {
-  answeringMembers,
-  askNodes,
-  connectToAgent,
-  type NodeAnswer,
-  unlessTooOld,
-} from "../../lib/service/agent_client/mod.ts";
+import { answeringMembers, askNodes, connectToAgent, type NodeAnswer } from "../../lib/service/agent_client/mod.ts";
 import { lineOf } from "../../lib/service/findings/mod.ts";
 import type { Program } from "../command/command.ts";
 import { withStore } from "../store/kv/open_store.ts";
@@ -26,8 +20,8 @@ const CATCH_UP_MS_MAX = 5 * MINUTE;
  */
 const FIRST_CATCH_UP_MS_MAX = 30 * SECOND;
 
-/** A node's upgrade status, which is undefined if its agent is too old. */
-type Survey = NodeAnswer<UpgradeStatus | undefined>;
+/** A node's upgrade status. */
+type Survey = NodeAnswer<UpgradeStatus>;
 
 /** The outcome of an upgrade run for one node. */
 export interface NodeResult {
@@ -129,7 +123,7 @@ async function lackingCopies(members: readonly Member[]): Promise<Finding[]> {
 async function membersInOrder(program: Program): Promise<Member[]> {
   await using agent = await connectToAgent({ timeoutMs: STATUS_MS_MAX });
   // Ask for the status only to fail early if the user's ssh key permits nothing but deploys.
-  await unlessTooOld(agent.upgradeStatus());
+  await agent.upgradeStatus();
   const hasStore = (await agent.discover("consensus")).length > 0;
   const voters = hasStore ? await withStore(program, (store) => store.ask("members")) : [];
   const leader = voters.find(({ role }) => role === "leader")?.member.split(".")[0];
@@ -140,7 +134,7 @@ async function membersInOrder(program: Program): Promise<Member[]> {
 /** Fetches the upgrade status of all nodes, after waiting for upgrades begun by a concurrent or interrupted run. */
 async function survey(members: readonly Member[]): Promise<Survey[]> {
   for (let retries = 0;;) {
-    const nodes = await askNodes(members, (agent) => unlessTooOld(agent.upgradeStatus()), STATUS_MS_MAX);
+    const nodes = await askNodes(members, (agent) => agent.upgradeStatus(), STATUS_MS_MAX);
     const busy = nodes.find(({ value }) => value?.isUpgrading)?.member;
     if (busy !== undefined) {
       say(`${busy.name}: waiting for the upgrade that is under way`);
@@ -180,6 +174,5 @@ async function isCurrent({ value }: Survey, target: Target): Promise<boolean> {
 function whySkipped({ member, value, error }: Survey): string | undefined {
   if (error !== undefined) return error.message;
   if (value?.isReplaceable || member.isSelf) return undefined;
-  const obstacle = value === undefined ? "is too old to take a binary" : "may not replace its binary";
-  return `its agent ${obstacle}. Add --ssh USER@${member.name}`;
+  return `its agent may not replace its binary. Add --ssh USER@${member.name}`;
 }

@@ -14,8 +14,6 @@ export const REASON_KINDS = [
   "wrong-result",
   /** An instance failed because of its machine, so the same release may run on another node. */
   "machine",
-  /** The `cell` of another machine lacks the command that serves `--remote`. */
-  "no-remote",
   /** sudo needs a password, and there is no terminal to ask at. */
   "no-terminal",
   /** A name is unknown, and close to a known one. */

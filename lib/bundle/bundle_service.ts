@@ -1,4 +1,4 @@
-import { CellError, conditionFor, didYouMean, tooOldFor, unmetCondition } from "../base/mod.ts";
+import { CellError, didYouMean } from "../base/mod.ts";
 import type { MemberNode } from "../fleet/mod.ts";
 import { type BundleApi, type BundlePiece, type BundleReport, isIdOf } from "../service/agent_api/mod.ts";
 import { BundleExport } from "./export_bundle.ts";
@@ -39,9 +39,6 @@ function findReceiver({ fleet, view, cluster }: BundlePorts, node: string): Memb
   if (found.spec === undefined) {
     const message = `this node does not know the key of ${found.name}. Import a bundle of ${found.name} first`;
     throw new CellError("FAILED_PRECONDITION", message);
-  }
-  if (unmetCondition([conditionFor("0.4.0")], found.labels) !== undefined) {
-    throw new CellError("FAILED_PRECONDITION", `${found.name} ${tooOldFor("bundles")}. Upgrade it first`);
   }
   return found;
 }

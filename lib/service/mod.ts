@@ -110,7 +110,6 @@ export {
   PUBLISHING,
   readParties,
   registerEvents,
-  withoutEvents,
 } from "./publishing/mod.ts";
 export { assertCalledName, isOpenName, keyedName, ownNameOf, parseOpenName, signedSchema } from "./federation/mod.ts";
 export {

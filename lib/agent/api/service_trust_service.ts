@@ -2,7 +2,6 @@ import { orElse } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { isUntrusted, storedPlansOf } from "../../host/sandbox/mod.ts";
 import type { SandboxApi } from "../../service/agent_api/mod.ts";
-import { isTooOld } from "../../service/agent_client/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
 /** Tells the members of the store which callers are untrusted code. Only the agent of a caller's node knows that. */
@@ -17,13 +16,7 @@ export class ServiceTrustService implements Pick<SandboxApi, "isUntrusted"> {
 
   async isUntrusted(service: string, node: string): Promise<boolean> {
     if (node === this.ownNode) return this.#isUntrustedHere(service);
-    try {
-      return await this.cluster.networkFor("asking another node").remoteNodes.agentOf(node).isUntrusted(service);
-    } catch (error) {
-      // An older agent cannot tell. Its services keep the rights that they had before this node was upgraded.
-      if (isTooOld(error)) return false;
-      throw error;
-    }
+    return await this.cluster.networkFor("asking another node").remoteNodes.agentOf(node).isUntrusted(service);
   }
 
   /**

@@ -19,8 +19,6 @@ const GATEWAY = "gateway";
 const FIRST_REPORT_MS_MAX = 8 * SECOND;
 /** How often a public node looks for orders, renewals and exchanges that are due. */
 const WORK_MS = 1 * SECOND;
-/** How long a poll stands for a gateway that is too old for a stream. Such a gateway polls each second. */
-const OLDER_GATEWAY_MS = 1.5 * SECOND;
 
 /** The parts of the agent that certificates need. */
 export interface DomainsAdapterOptions {
@@ -54,10 +52,6 @@ export class DomainsAdapter implements DomainsApi {
   /** The findings about certificates. */
   certificateFindings(): KnownFinding[] {
     return this.#node?.isPublic ? this.#node.findings() : [];
-  }
-
-  pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null> {
-    return this.certificatesFor(gateway, version, AbortSignal.timeout(OLDER_GATEWAY_MS));
   }
 
   /** Returns a gateway's certificates; null if it has loaded them. The gateway counts as present until `gone` aborts. */

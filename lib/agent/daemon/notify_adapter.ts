@@ -5,7 +5,6 @@ import type { Cluster } from "../../cluster/mod.ts";
 import type { NotifyNode, NotifyPeer } from "../../gateway/notify/mod.ts";
 import { notifyFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import { isTooOld } from "../../service/agent_client/mod.ts";
 import { lazyPart } from "./lazy_part.ts";
 
 /**
@@ -66,9 +65,7 @@ export class NotifyAdapter {
         if (!node.isLive) throw unfit(`it is ${NOT_REACHABLE}, and gets the changes when it returns`);
         if (!obeys(self, node)) throw unfit(`it is not among the managers of ${self.name}`);
         if (node.spec && !obeys(node, self)) throw unfit(`${self.name} is not among its managers`);
-        return await network.remoteNodes.agentOf(node.id).exchangeNotify(json).catch((error: unknown) => {
-          throw isTooOld(error) ? unfit("its version of Cell is too old") : error;
-        });
+        return await network.remoteNodes.agentOf(node.id).exchangeNotify(json);
       },
     }));
   }

@@ -63,10 +63,14 @@ import type { InstanceId } from "../core/mod.ts";
 import { cronWarnings } from "./cron_warnings.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
 import { logFailure } from "./log_failure.ts";
-import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
 import { ipcPartners, type RunningInstance } from "./running_sandboxes.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
+
+/** The warning for a release whose processes cannot mount their own view. */
+const SHARED_FILES_WARNING =
+  "releases overlap: during a deploy, old instances find the new release's files in the working directory. " +
+  'Keeping them apart needs bubblewrap, or an agent that may mount. swap = "after" below [cell] avoids the overlap';
 
 /**
  * The minimum interval between refreshes of the DNS resolver files that are copied for sandboxes. All sandboxes share
@@ -163,7 +167,6 @@ export class ReleaseSandboxes {
 
   #mounts(service: string, sha256: string, chosen: ChosenSandbox): FolderMount[] {
     if (!showsFiles(packageManifest(sha256))) return [];
-    addViewsToLegacySandboxes(service);
     return this.#canMount(chosen) ? [prepareView(service, sha256)] : [];
   }
 

@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { CellError, holdsWithin, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
 import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
-import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
+import { connectToAgent, startDetached, waitForAgent } from "../../service/agent_client/mod.ts";
 import { Journal } from "../../service/history/mod.ts";
 import { isInMaintenance, OLD_AGENT_MS_MAX } from "./health_rules.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
@@ -150,7 +150,7 @@ async function renewWorkers(): Promise<void> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
   for (const { name } of (await agent.status()).services) {
     if (isInMaintenance(name, before().findings)) continue;
-    await unlessTooOld(Array.fromAsync(agent.renewWorkers(name))).catch((error: unknown) => {
+    await Array.fromAsync(agent.renewWorkers(name)).catch((error: unknown) => {
       if (!before().failing.includes(name)) throw error;
     });
   }

@@ -1,4 +1,4 @@
-import { answerWithin, backoffMs, CellError, NOT_REACHABLE, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, backoffMs, NOT_REACHABLE, SECOND, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { CRON_EVENT } from "../../schema/mod.ts";
 import type {
@@ -11,7 +11,7 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { handlerParts, LOCAL } from "../core/mod.ts";
 import { type Questions, requireAnswer } from "../peers/mod.ts";
-import { type DeadRow, PAGE_ROWS_MAX } from "../storage/mod.ts";
+import type { DeadRow } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import type { StoredEventQueries, StoreQuestion } from "./stored_event_queries.ts";
 
@@ -48,9 +48,8 @@ export class StoredEventsService implements StoredEventsApi {
 
   async eventTotals(node?: string): Promise<EventTotals | null> {
     if (node === undefined || node === this.hub.syncer.link?.selfId) return await this.queries.totals();
-    const asking = this.#ask(node, "totals", null).catch((error) => this.#totalsOfOlder(node, error));
-    return await answerWithin(asking.catch(() => undefined), TOTALS_MS_MAX) ?? this.hub.reporter.lastTotalsOf(node) ??
-      null;
+    const asking = this.#ask(node, "totals", null).catch(() => undefined);
+    return await answerWithin(asking, TOTALS_MS_MAX) ?? this.hub.reporter.lastTotalsOf(node) ?? null;
   }
 
   async *handOverEvents(): AsyncGenerator<HandOverResult, void, void> {
@@ -118,50 +117,20 @@ export class StoredEventsService implements StoredEventsApi {
   }
 
   async *#deadPages(node: string, name: string): AsyncGenerator<{ letters: DeadLetter[] }, void, void> {
-    try {
-      for (let after: number | null = 0; after !== null;) {
-        const page: Questions["deadPage"][1] = await this.#ask(node, "deadPage", after);
-        yield { letters: page.letters.map((row) => deadLetterOf(row, name)) };
-        after = page.next;
-      }
-    } catch (error) {
-      const { dead } = await this.#totalsOfOlder(node, error);
-      if (dead > 0) {
-        yield { letters: (await this.#ask(node, "dead", null)).map((row) => deadLetterOf(row, name)).reverse() };
-      }
-      if (dead > PAGE_ROWS_MAX) {
-        throw new CellError("UNIMPLEMENTED", `its older agent leaves out the ${dead - PAGE_ROWS_MAX} oldest`);
-      }
+    for (let after: number | null = 0; after !== null;) {
+      const page: Questions["deadPage"][1] = await this.#ask(node, "deadPage", after);
+      yield { letters: page.letters.map((row) => deadLetterOf(row, name)) };
+      after = page.next;
     }
   }
 
   async *#retryPages(node: string, handlers: string[]): AsyncGenerator<{ retried: string[] }, void, void> {
-    try {
-      for (let sinceMs: number | null = null, fromMs = 0; handlers.length > 0;) {
-        const page: Questions["retryPage"][1] = await this.#ask(node, "retryPage", { handlers, sinceMs, fromMs });
-        if (page.retried.length === 0) return;
-        yield { retried: page.retried.map((id) => handlerParts(id).handler) };
-        ({ sinceMs, fromMs } = page);
-      }
-    } catch (error) {
-      if ((await this.#totalsOfOlder(node, error)).dead > 0) throw error;
+    for (let sinceMs: number | null = null, fromMs = 0; handlers.length > 0;) {
+      const page: Questions["retryPage"][1] = await this.#ask(node, "retryPage", { handlers, sinceMs, fromMs });
+      if (page.retried.length === 0) return;
+      yield { retried: page.retried.map((id) => handlerParts(id).handler) };
+      ({ sinceMs, fromMs } = page);
     }
-  }
-
-  /**
-   * Gets the totals from an older agent, which counts an event once for each handler. Rethrows `error` unless it means
-   * that the agent is too old.
-   */
-  async #totalsOfOlder(node: string, error: unknown): Promise<EventTotals> {
-    if (!isTooOld(error)) throw error;
-    const counts = await this.#ask(node, "counts", null).catch((thrown) =>
-      isTooOld(thrown) ? [] : Promise.reject(thrown)
-    );
-    return {
-      waiting: counts.reduce((sum, { waiting, running }) => sum + waiting + running, 0),
-      delayed: 0,
-      dead: counts.reduce((sum, { dead }) => sum + dead, 0),
-    };
   }
 
   /**
@@ -205,8 +174,4 @@ export function deadLetterOf(row: DeadRow, node: string): DeadLetter {
   const { id, handler, publishedAtMs, diedAtMs, attempts, code, message, payload } = row;
   const times = { publishedAt: new Date(publishedAtMs), diedAt: new Date(diedAtMs) };
   return { id, ...handlerParts(handler), node, ...times, attempts, code, error: message, payload };
-}
-
-function isTooOld(error: unknown): boolean {
-  return toCellError(error).code === "UNIMPLEMENTED";
 }

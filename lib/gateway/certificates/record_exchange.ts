@@ -76,7 +76,7 @@ export class RecordExchange {
       } catch (error) {
         const { code } = toCellError(error);
         if (code === "PERMISSION_DENIED") excluded.push(gateway.name);
-        // Retry after any error but NOT_FOUND, which means that the node is not public or is too old for this method.
+        // Retry after any error but NOT_FOUND, which means that the node is not public.
         else if (code !== "NOT_FOUND") this.#dueAtMs = this.steadyMs() + RETRY_MS;
       }
     });

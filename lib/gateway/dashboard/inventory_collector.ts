@@ -8,7 +8,6 @@ import type {
   Member,
   SiteRequests,
 } from "../../service/agent_api/mod.ts";
-import { ignoreOlderServer } from "../../service/agent_client/mod.ts";
 
 /** The least time between two rounds of questions to one node, however many pages are open. */
 const ASK_EVERY_MS = 5 * SECOND;
@@ -20,7 +19,7 @@ const HISTORY_EVERY_MS = 15 * SECOND;
 /** The maximum number of history entries from one node, and on the page. */
 export const ENTRIES_MAX = 100;
 
-/** The answers of one node. Each is undefined if the node is away, too old for it, or not managed from here. */
+/** The answers of one node. Each is undefined if the node is away or not managed from here. */
 export interface NodeInventory {
   readonly member: Member;
   readonly usage?: MachineUsage | undefined;
@@ -66,12 +65,11 @@ export class InventoryCollector {
   async #ask(member: Member, before: NodeInventory | undefined): Promise<NodeInventory> {
     const connecting = this.agentOf(member);
     const logFailure = (error: unknown): undefined => {
-      if (this.#logQuota.take(this.#askedAtMs) === undefined) return;
+      if (toCellError(error).code === "PERMISSION_DENIED" || this.#logQuota.take(this.#askedAtMs) === undefined) return;
       this.log(`the dashboard lacks figures of ${member.name}: ${toCellError(error).message}`);
     };
     const ask = <T>(question: (agent: InventoryAgent) => Promise<T>): Promise<T | undefined> =>
-      answerWithin(connecting.then((agent) => agent && question(agent)), ANSWER_MS_MAX)
-        .catch(ignoreOlderServer).catch(logFailure);
+      answerWithin(connecting.then((agent) => agent && question(agent)), ANSWER_MS_MAX).catch(logFailure);
     const [usage, data, domains, requests, history] = await Promise.all([
       ask((agent) => agent.usage()),
       ask((agent) => agent.ownedData()),

@@ -49,7 +49,7 @@ export class InventoryFeed {
     if (known?.answers === answers) return known.inventory;
     const { name, view: { state, feed } } = this.gateway;
     const inventory = buildInventory({
-      // This node's agent may be too old to pass on the counts of this gateway.
+      // This gateway knows its own counts, even while its agent is away.
       nodes: answers.map((node) => node.member.isSelf ? { ...node, requests: this.#requests.recent } : node),
       sites: feed.state.sites ?? [],
       kept: this.poller.kept,

@@ -34,16 +34,14 @@ class FakeAgent {
   siteReads = 0;
   isFrozen = false;
 
-  constructor(private readonly isOlder = false) {}
-
   members = () => this.#answer([]);
   discover = () => this.#answer([]);
   services = () => this.#answer([]);
-  status = () => this.#answer({ services: [] });
+  ports = () => this.#answer([]);
+  rules = () => this.#answer([]);
   sites = () => (this.siteReads++, this.#answer(this.published));
   certificates = (_: PublicGateway, loaded: string) =>
     this.#answer((this.loaded = loaded) === SET.version ? null : SET);
-  pollCertificates = this.certificates;
   close = () => Promise.resolve();
 
   async *watch(): AsyncGenerator<never[], void, void> {
@@ -52,7 +50,7 @@ class FakeAgent {
   }
 
   async *feedGateway(reports: AsyncIterable<GatewayReport>): AsyncGenerator<GatewayUpdate, void, void> {
-    await this.#answer(this.isOlder && new CellError("UNIMPLEMENTED", "no such method"));
+    await this.#answer(undefined);
     for await (const update of gatewayUpdates(this, reports, this.ending.signal)) yield this.#answer(update);
   }
 
@@ -126,7 +124,7 @@ test("the sites are awaited only from an agent that runs and can list them", asy
   agent.ending.abort();
   await pass(2 * SECOND);
   expect(feed.awaitsSites).toBe(false);
-  agent = Object.assign(new FakeAgent(true), { published: new CellError("UNIMPLEMENTED", "no such method") });
+  agent = new FakeAgent();
   await pass(2 * SECOND);
   expect([feed.isAbsent, feed.awaitsSites]).toEqual([false, false]);
 });
@@ -139,9 +137,9 @@ test("the stream ends with its signal, even while its readings hang", async () =
   expect((await next).done).toBe(true);
 });
 
-describe.each([["an agent with the stream", false], ["an older agent", true]])("%s", (_, isOlder) => {
+describe("an agent", () => {
   test("confirms the sites with one reading for many requests", async () => {
-    const feed = await following(new FakeAgent(isOlder));
+    const feed = await following(new FakeAgent());
     agent.published = [SHOP];
     agent.siteReads = 0;
     await Promise.all(Array.from({ length: 100 }, () => feed.confirm(10, MINUTE)));
@@ -149,7 +147,7 @@ describe.each([["an agent with the stream", false], ["an older agent", true]])("
   });
 
   test("gives keys only to a public gateway, and hears when they are loaded", async () => {
-    const feed = await following(new FakeAgent(isOlder));
+    const feed = await following(new FakeAgent());
     expect([feed.state.certificates, agent.loaded]).toEqual([undefined, undefined]);
     feed.reportPublic(PUBLIC, "");
     await pass(100);
@@ -160,7 +158,7 @@ describe.each([["an agent with the stream", false], ["an older agent", true]])("
   });
 
   test("leaves the gateway its last state, and the next agent hears the same report", async () => {
-    const feed = await following(Object.assign(new FakeAgent(isOlder), { published: [SHOP] }));
+    const feed = await following(Object.assign(new FakeAgent(), { published: [SHOP] }));
     feed.reportPublic(PUBLIC, "0");
     agent.published = new Error("the sites cannot be read");
     await pass(2 * SECOND);

@@ -1,8 +1,8 @@
 import { alignedDelayMs, answerWithin, CellError, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import type { GatewayReport, GatewayUpdate, PublicGateway } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, isTooOld } from "../../service/agent_client/mod.ts";
-import { type FeedSource, gatewayUpdates, KEEPALIVE_MS } from "./gateway_updates.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
+import { KEEPALIVE_MS } from "./gateway_updates.ts";
 
 /** An agent that sends nothing for this long is taken to be frozen. It is also the timeout of each call to the agent. */
 const SILENCE_MS_MAX = 2 * KEEPALIVE_MS + 1 * SECOND;
@@ -87,7 +87,7 @@ export class AgentFeed {
       try {
         this.#agent = await this.connect();
         if (this.#agent === undefined) this.#isAbsent = true;
-        else await this.#receiveFrom(this.#agent);
+        else await this.#receive(this.#agent);
       } catch {
         // Keep the last state if the agent restarts or hangs. The next attempt finds out whether it has exited.
       }
@@ -98,20 +98,11 @@ export class AgentFeed {
     }
   }
 
-  async #receiveFrom(agent: AgentClient): Promise<void> {
-    try {
-      await this.#receive((ended) => agent.feedGateway(this.#reports(ended)));
-    } catch (error) {
-      if (!isTooOld(error)) throw error;
-      await this.#receive((ended) => gatewayUpdates(olderAgentSource(agent), this.#reports(ended), ended));
-    }
-  }
-
   /** Applies the updates of one stream until it ends. Throws if it breaks or falls silent. */
-  async #receive(open: (ended: AbortSignal) => AsyncIterator<GatewayUpdate, void>): Promise<void> {
+  async #receive(agent: AgentClient): Promise<void> {
     const ending = new AbortController();
     try {
-      const updates = open(AbortSignal.any([ending.signal, this.stopping]));
+      const updates = agent.feedGateway(this.#reports(AbortSignal.any([ending.signal, this.stopping])));
       while (!this.stopping.aborted) {
         const next = await answerWithin(updates.next(), SILENCE_MS_MAX);
         if (next === undefined) throw new CellError("UNAVAILABLE", "the agent does not answer");
@@ -142,18 +133,4 @@ export class AgentFeed {
 
 async function connectIfRunning(): Promise<AgentClient | undefined> {
   return ownerOf({ service: NUCLEUS, number: undefined }) && await connectToAgent({ timeoutMs: SILENCE_MS_MAX });
-}
-
-/** Reads a gateway's state from an agent that lacks `feedGateway`. */
-function olderAgentSource(agent: AgentClient): FeedSource {
-  const { members, discover, watch, sites, pollCertificates: certificates } = agent;
-  return {
-    members,
-    discover,
-    watch,
-    sites: () => sites().catch((error: unknown) => isTooOld(error) ? [] : Promise.reject(error)),
-    certificates,
-    services: async () => (await agent.status()).services,
-    changes: [],
-  };
 }

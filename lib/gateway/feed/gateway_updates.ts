@@ -2,15 +2,17 @@ import { alignedDelayMs, Notifier, SECOND, toCellError } from "../../base/mod.ts
 import type {
   AgentMethods,
   CatalogInstance,
+  CertificateSet,
   GatewayCluster,
   GatewayReport,
   GatewayUpdate,
   HttpSite,
   PortRoute,
+  PublicGateway,
   SiteRules,
 } from "../../service/agent_api/mod.ts";
 
-/** How often the state is read without a notification. This node's instances change without one, and an older agent has none. */
+/** How often the state is read without a notification. This node's instances change without one. */
 const RECHECK_MS = 1 * SECOND;
 /** The longest time between two updates. */
 export const KEEPALIVE_MS = 2 * SECOND;
@@ -20,11 +22,12 @@ export interface FeedSource extends Pick<AgentMethods, "members" | "discover" | 
   services(): Promise<GatewayCluster["services"]>;
   /** If it throws, the gateway keeps the sites that it has. */
   sites(): Promise<HttpSite[]>;
-  /** Like `sites`. An older agent has none. */
-  ports?(): Promise<PortRoute[]>;
+  /** Like `sites`. */
+  ports(): Promise<PortRoute[]>;
   /** Like `ports`. */
-  rules?(): Promise<SiteRules[]>;
-  readonly certificates: AgentMethods["pollCertificates"];
+  rules(): Promise<SiteRules[]>;
+  /** Returns null if the gateway has loaded the current certificates. */
+  certificates(gateway: PublicGateway, loaded: string): Promise<CertificateSet | null>;
   /** These notify when the sites or the certificates may have changed. */
   readonly changes: readonly Notifier[];
 }
@@ -132,12 +135,12 @@ class UpdateStream {
     const { gateway, loaded, sentAtMs } = this.#report;
     const [sites, rules, ports, certificates] = await Promise.allSettled([
       this.source.sites(),
-      this.source.rules?.(),
-      gateway && this.source.ports?.(),
+      this.source.rules(),
+      gateway && this.source.ports(),
       gateway && this.source.certificates(gateway, loaded),
     ]);
     if (sites.status === "fulfilled") this.#queue("sites", sites.value);
-    if (rules.status === "fulfilled" && rules.value) this.#queue("rules", rules.value);
+    if (rules.status === "fulfilled") this.#queue("rules", rules.value);
     if (ports.status === "fulfilled" && ports.value) this.#queue("ports", ports.value);
     if (certificates.status === "fulfilled" && certificates.value !== null) {
       this.#queue("certificates", certificates.value);

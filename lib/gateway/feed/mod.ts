@@ -5,8 +5,6 @@
  * **The gateway sends reports** with its public ports and the certificates that it has loaded. The agent answers each with an
  * update. So a report also confirms that the gateway's state is current, before it refuses an unknown host or challenge.
  *
- * **An older agent lacks the stream.** The gateway then runs `gatewayUpdates` itself, over that agent's single methods.
- *
  * **Invariants.**
  * - While the agent is absent or frozen, the gateway keeps its last sites and certificates.
  * - Only a gateway that reports itself as public gets private keys.

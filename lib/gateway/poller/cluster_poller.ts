@@ -228,7 +228,7 @@ export class ClusterPoller {
     if (detail === "counts") return await askDeployed(agent, detail);
     const [deployed] = await Promise.all([
       askDeployed(agent, detail),
-      // Ignore failures, because an older agent lacks the methods `fleet` and `coordinates`.
+      // A failure here leaves the last values, and must not cost the report.
       Promise.allSettled([
         agent.members().then((members) => this.#members = members),
         agent.fleet().then(({ services }) => this.kept = services),

@@ -7,9 +7,6 @@
  *
  * **The interval depends on the viewers**: one second while a dashboard is open, and otherwise just enough for the last
  * hour's graphs. Each node is polled independently, so a node that hangs delays no other.
- *
- * **Older nodes** have no method `compressedReport`, and are asked for each part. If they also lack `readings`, their
- * calls and errors come from the heartbeats that their agents know.
  */
 export type { NodeReport } from "./node_report.ts";
 export { type Call, type NodeFacts, NodeReportTracker } from "./node_report_tracker.ts";

@@ -5,7 +5,6 @@ import type {
   ProcessReading,
   ServiceStatus,
 } from "../../service/agent_api/mod.ts";
-import { toCellError } from "../../base/mod.ts";
 import { readProcesses } from "../../service/inspect/mod.ts";
 import { takeFinalCounters } from "../../service/mod.ts";
 
@@ -49,24 +48,4 @@ export async function readHere(): Promise<{ live: ProcessReading[]; ended: Proce
   const hasEnded = (one: ProcessReading) =>
     ended.some(({ instance, pid }) => instance === one.instance && pid === one.pid);
   return { live: live.filter((one) => !hasEnded(one)), ended };
-}
-
-/** The readings of another node; undefined if its agent is too old for them. */
-export async function askReadings(agent: AgentMethods): Promise<ProcessReading[] | undefined> {
-  try {
-    return await agent.readings();
-  } catch (error) {
-    if (["NOT_FOUND", "FAILED_PRECONDITION"].includes(toCellError(error).code)) return undefined;
-    throw error;
-  }
-}
-
-/** Derives readings from the instances' last heartbeats. */
-export function readingsOfHeartbeats(instances: readonly InstanceStatus[]): ProcessReading[] {
-  return instances.flatMap(({ service, instance, pid, uptimeMs, load }) => {
-    if (pid === null || load === null) return [];
-    const { inFlight, calls, errors, memoryBytes } = load;
-    const counters = { uptimeMs: uptimeMs ?? 0, inFlight, calls: calls - inFlight, errors, totals: null };
-    return [{ service, instance, pid, cpuMs: null, memoryBytes, counters }];
-  });
 }

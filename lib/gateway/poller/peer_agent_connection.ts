@@ -1,8 +1,8 @@
 import type { LogQuery, ProcessSpans, RemoteLogLine, SpanCursors } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { decompressReport } from "../../service/inspect/mod.ts";
-import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
+import type { NodeReport } from "./node_report.ts";
 
 /** The timeout of a node's report. */
 const REPORT_MS_MAX = 3 * SECOND;
@@ -12,8 +12,6 @@ const FOLLOWED_LOGS_MAX = 32;
 /** The agent of another node, over one connection that is made again after a failure. */
 export class PeerAgentConnection {
   #agent: Promise<AgentClient> | undefined;
-  #canCompress = true;
-  #hasReadings = true;
   #followedLogs = 0;
 
   constructor(private readonly id: string) {}
@@ -49,7 +47,7 @@ export class PeerAgentConnection {
     }
   }
 
-  /** Fetches the node's spans. Throws connection errors, and the error of an agent that is too old. */
+  /** Fetches the node's spans. Throws connection errors. */
   async spans(cursors: SpanCursors): Promise<ProcessSpans[]> {
     return await (await this.connect()).spans(cursors);
   }
@@ -57,8 +55,6 @@ export class PeerAgentConnection {
   close(): void {
     void this.#agent?.then((agent) => agent.close()).catch(() => {});
     this.#agent = undefined;
-    // Try the newer methods again after reconnecting, because the node may have been upgraded.
-    this.#canCompress = this.#hasReadings = true;
   }
 
   /** Returns the shared connection, which the caller must not close. */
@@ -68,19 +64,7 @@ export class PeerAgentConnection {
 
   async #ask(): Promise<NodeReport> {
     const agent = await this.connect();
-    const compressed = this.#canCompress ? await unlessTooOld(agent.compressedReport()) : undefined;
-    this.#canCompress = compressed !== undefined;
-    if (compressed === undefined) return await this.#askOlder(agent);
-    const { status: { services }, ...results } = await decompressReport(compressed);
+    const { status: { services }, ...results } = await decompressReport(await agent.compressedReport());
     return { services, ...results };
-  }
-
-  async #askOlder(agent: AgentClient): Promise<NodeReport> {
-    const [deployed, readings] = await Promise.all([
-      askDeployed(agent, "full"),
-      this.#hasReadings ? askReadings(agent) : undefined,
-    ]);
-    this.#hasReadings = readings !== undefined;
-    return { ...deployed, readings: readings ?? readingsOfHeartbeats(deployed.instances) };
   }
 }

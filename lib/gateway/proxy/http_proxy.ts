@@ -317,8 +317,7 @@ export class HttpProxy {
       return new Response(null, { status: UPGRADED, headers: { Connection: "close" } });
     } catch (error) {
       call.cancel();
-      if (toCellError(error).code !== "INVALID_ARGUMENT") throw error;
-      return "the service runs on a node whose Cell is too old for it";
+      throw error;
     }
   }
 

@@ -4,8 +4,6 @@ import { join } from "node:path";
 import { type Stage, stageSuffix, tolerating } from "../../base/mod.ts";
 import { jsonIfReadable, replaceFile } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
-import { namePaths, recordOf } from "./service_names/name_lock.ts";
-import { nameOwners } from "./service_names/name_owners.ts";
 import { isServiceName } from "./service_names/name_validation.ts";
 
 const folder = (): string => join(home(), "run", "stages");
@@ -31,13 +29,4 @@ export function recordedStage(service: string | undefined): Stage | undefined {
 /** Whether any service of this node belongs to a stage. */
 export function hasStages(): boolean {
   return existsSync(folder());
-}
-
-/** Returns the local services that have a process too old to know stages, which therefore accepts every caller. */
-export function servicesBeforeStages(): string[] {
-  const owners = nameOwners().filter(({ instance }) => {
-    const record = recordOf(namePaths(join(home(), "run"), instance).lock);
-    return record !== undefined && !record.stages;
-  });
-  return [...new Set(owners.map(({ service }) => service))];
 }

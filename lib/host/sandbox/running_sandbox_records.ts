@@ -46,11 +46,6 @@ export function makeOwnFolder(): string {
   return own;
 }
 
-/** Returns the folder that Cell 0.2.0 has mounted as `packages/` in a sandbox whose plan has `shelvedPackage`. */
-export function aliasFolderOf(ownFolder: string): string {
-  return `${ownFolder}.packages`;
-}
-
 /**
  * Returns the folder for the temporary files of a sandbox that has no /tmp, or runs an image. It is outside
  * `ownFolder`, because every sandbox can read that folder.
@@ -122,7 +117,7 @@ function removeIfEmpty(): void {
 }
 
 function filesOf(ownFolder: string): string[] {
-  return [ownFolder + EXTENSION, ownLock(ownFolder), aliasFolderOf(ownFolder), temporaryFolderOf(ownFolder), ownFolder];
+  return [ownFolder + EXTENSION, ownLock(ownFolder), temporaryFolderOf(ownFolder), ownFolder];
 }
 
 function entries(parent: "run" | "cache"): string[] {

@@ -35,8 +35,6 @@ export interface SandboxPlan {
   readonly ownFolder: string;
   /** The folders of the home that the instance sees in place of others. They apply at every level. */
   readonly mounts?: readonly FolderMount[];
-  /** In a plan of Cell 0.2.0: the SHA-256 of the instance's package, if the sandbox has an `aliasFolderOf`. */
-  readonly shelvedPackage?: string;
   /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`dns_resolver_files.ts`). */
   readonly copies?: { readonly [path: string]: string };
   /**

@@ -3,12 +3,4 @@ export { fillWritable } from "./fill_writable.ts";
 export { linkFiles, linkFilesOfTask, seesOwnFiles } from "./link_files.ts";
 export { writeLinkRecord } from "./link_records.ts";
 export { isLinkIntoPackage, LinkedFolder, targetOf } from "./linked_folder.ts";
-export {
-  createViewIn,
-  prepareView,
-  removeView,
-  shareView,
-  showsFiles,
-  viewedPackage,
-  viewSharedAtMs,
-} from "./release_view.ts";
+export { prepareView, removeView, shareView, showsFiles, viewedPackage, viewSharedAtMs } from "./release_view.ts";

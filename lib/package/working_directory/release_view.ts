@@ -79,11 +79,6 @@ export function removeView(service: string): void {
   rmSync(inViews(service), { recursive: true, force: true });
 }
 
-/** Creates a service's view in `packages`, a folder that a sandbox has in place of the home's `packages/`. */
-export function createViewIn(packages: string, service: string, sha256: string): void {
-  createView(join(packages, VIEWS_FOLDER, service), sha256);
-}
-
 function createView(path: string, sha256: string): void {
   if (existsSync(path)) return;
   const draft = join(dirname(path), DRAFT);

@@ -1,12 +1,12 @@
 import { CellError, CLUSTER_SERVICES } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 import type { NamedRelease, ServiceImports } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
 
 /** A service that was deployed from files, and may call installed services. */
 export interface DeployedCaller extends Pick<ServiceImports, "service" | "species"> {
-  /** Absent if the agent is too old to tell, or cannot read the package. */
+  /** Absent if the agent cannot read the package. */
   readonly imports?: ServiceImports["imports"];
 }
 
@@ -31,7 +31,7 @@ export async function deployedCallers(agent: AgentClient): Promise<DeployedCalle
 }
 
 async function callersAt(agent: AgentClient): Promise<DeployedCaller[]> {
-  const [present, known = []] = await Promise.all([agent.origins(), unlessTooOld(agent.serviceImports())]);
+  const [present, known] = await Promise.all([agent.origins(), agent.serviceImports()]);
   const isUnknown = ({ name }: NamedRelease): boolean =>
     !CLUSTER_SERVICES.includes(name) && !known.some(({ service }) => service === name);
   const releases = known.flatMap((

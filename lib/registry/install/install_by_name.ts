@@ -12,7 +12,7 @@ import {
 } from "../core/mod.ts";
 import { clusterAuthors, clusterHistorySources } from "../peers/mod.ts";
 import { type InstallOutcome, installReleases, type InstallTerms } from "./install_releases.ts";
-import { releasesAt, renamedService } from "./installed_releases.ts";
+import { renamedService } from "./installed_releases.ts";
 import { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** The maximum number of untrusted authors to search when suggesting whom to trust. */
@@ -41,7 +41,7 @@ export interface InstallOptions extends InstallTerms {
 export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
   const { mirrors, env, unsetEnv, hosts, ports, node, warn } = options;
   await using agent = await connectToAgent({ node });
-  const present = await releasesAt(agent);
+  const present = await agent.origins();
   const renamed = renamedService(text, present);
   // Warn of a missing mirror once, when the history is read, and not again for each package.
   const named: string[] = [];

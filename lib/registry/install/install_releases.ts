@@ -1,6 +1,5 @@
 import type { NamedRelease, Origin } from "../../service/agent_api/mod.ts";
-import { type AgentClient, isTooOld, unlessTooOld } from "../../service/agent_client/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { isOffered, isShortOfRoom, packageSchema } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
@@ -71,7 +70,7 @@ export interface InstallOutcome {
 export async function stepsFor(
   { agent, project, env, unsetEnv, hosts, ports, ...wanted }: Installation,
 ): Promise<PlanStep[]> {
-  const present = await agent.origins().catch(explainOldAgent);
+  const present = await agent.origins();
   const mayGoBack = wanted.releases.some((one) =>
     wanted.pinned?.has(one.package) &&
     present.some(({ origin }) => origin !== null && isSame(origin, one) && origin.release > one.release)
@@ -106,7 +105,7 @@ export async function installReleases(
   terms: InstallTerms,
 ): Promise<InstallOutcome[]> {
   const { agent, releases } = installation;
-  if (isShortOfRoom()) await unlessTooOld(agent.makeRoom());
+  if (isShortOfRoom()) await agent.makeRoom();
   await fetcher.packages(releases);
   const steps = await stepsFor(installation);
   const requests = steps.flatMap(({ request }) => request ?? []);
@@ -170,10 +169,4 @@ async function schemasOf(
     if (isOffered(sha256) && !schemas.has(sha256)) schemas.set(sha256, await packageSchema(sha256));
   }
   return (sha256) => schemas.get(sha256);
-}
-
-function explainOldAgent(error: unknown): never {
-  if (!isTooOld(error)) throw error;
-  const why = "the agent is of an earlier version, which has no sandbox. Update cell there, then: cell restart nucleus";
-  throw new CellError("FAILED_PRECONDITION", `installing: ${why}`, { cause: error });
 }

@@ -1,6 +1,5 @@
 import type { NamedRelease } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
-import { toCellError } from "../../base/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { hasAgent } from "../peers/mod.ts";
 
 /** KEY/SERVICE if `text` is the name that `--as` gave a service on the node; else undefined. */
@@ -9,17 +8,9 @@ export function renamedService(text: string, present: readonly NamedRelease[]): 
   return origin && origin.service !== text.trim().toLowerCase() ? `${origin.authority}/${origin.service}` : undefined;
 }
 
-/** Returns this node's releases, or none if no agent runs or the agent predates the registry. */
+/** Returns this node's releases, or none if no agent runs. */
 export async function ownReleases(): Promise<readonly NamedRelease[]> {
   if (!hasAgent()) return [];
   await using agent = await connectToAgent();
-  return await releasesAt(agent);
-}
-
-/** Returns a node's releases, or none if its agent predates the registry. */
-export function releasesAt(agent: AgentClient): Promise<readonly NamedRelease[]> {
-  return agent.origins().catch((error: unknown) => {
-    if (toCellError(error).code === "UNIMPLEMENTED") return [];
-    throw error;
-  });
+  return await agent.origins();
 }

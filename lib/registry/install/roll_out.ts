@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { readArchive } from "../../package/mod.ts";
 import type { DeployAnswer, InstallRequest, NamedRelease } from "../../service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { isSame } from "./install_plan.ts";
 
 /** Hands releases to the agent, and follows them. Resolves to the agent's answers, or to undefined in a dry run. */
@@ -66,11 +66,9 @@ async function checkedStages(
   for (const { package: sha256 } of node === undefined ? [] : requests) {
     await agent.storePackage(sha256, readArchive(sha256));
   }
-  if (await unlessTooOld(agent.previewInstall(requests)) !== undefined) return stages;
-  // An agent that is too old for previews detects name conflicts only when it installs, so install the new services
-  // before updating any.
-  return [requests.filter((one) => !isUpdate(one)), ...stages.map((stage) => stage.filter(isUpdate))]
-    .filter((stage) => stage.length > 0);
+  // The preview finds a conflict of names before the first stage changes anything.
+  await agent.previewInstall(requests);
+  return stages;
 }
 
 /** After a stage has failed, waits for its other releases to settle, and returns the requests that were installed. */

@@ -71,8 +71,7 @@ export async function fetchItemInto(
     }
     return true;
   } catch (error) {
-    // A node of an earlier version has no registry.
-    if (["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) return false;
+    if (toCellError(error).code === "NOT_FOUND") return false;
     throw error;
   }
 }

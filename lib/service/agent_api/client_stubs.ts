@@ -1,7 +1,9 @@
+import type { Hello } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 
 /** A connection to an agent. `RemoteService` implements it. */
 export interface AgentConnection {
+  hello(): Promise<Hello>;
   call(method: string, args: readonly unknown[], options?: { timeoutMs?: number }): Promise<unknown>;
   stream(method: string, args: readonly unknown[]): AsyncGenerator<unknown, void, void>;
   /** Closes the connection, and cancels the calls in flight. */

@@ -66,8 +66,6 @@ export interface CertificateSet {
 
 /** The agent's methods about certificates. A node counts as public while a public gateway follows its agent. */
 export interface DomainsApi {
-  /** Returns the certificates for a gateway that is too old for `feedGateway`; null if `version` is current. */
-  pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null>; // @local @idempotent
   /** Returns this node's hosts and certificates; null if it is not public. */
   publicNode(): Promise<PublicNodeStatus | null>; // @remote @idempotent
   /** Sets the user's own certificate of a host; null removes it. */

@@ -1,9 +1,8 @@
 import { toCellError } from "../../base/mod.ts";
-import { unlessTooOld } from "./older_agents.ts";
 
 /**
  * Awaits a query that is needed only for advice. On failure it passes "could not find out `question`" to `onWarning`
- * and returns null. There is no warning if the agent is too old or does not have the service.
+ * and returns null. There is no warning if the agent does not have the service.
  */
 export async function answerOrWarning<Answer>(
   question: string,
@@ -11,7 +10,7 @@ export async function answerOrWarning<Answer>(
   onWarning: (line: string) => void,
 ): Promise<Answer | null> {
   try {
-    return await unlessTooOld(query) ?? null;
+    return await query;
   } catch (error) {
     const { code, message } = toCellError(error);
     if (code !== "NOT_FOUND") onWarning(`could not find out ${question}: ${message}`);

@@ -8,8 +8,9 @@ import {
   schemaOption,
   type Signatures,
 } from "../agent_api/mod.ts";
+import { assertSupported, lacksMethodError } from "./agent_versions.ts";
 import { lacksOnlyUnusedProperties } from "./older_agents.ts";
-import { CellError, MINUTE, notStartedError, SERVICE_STOP_MS_MAX } from "../../base/mod.ts";
+import { CellError, hasReason, MINUTE, notStartedError, SERVICE_STOP_MS_MAX } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../client/mod.ts";
 import { connectRemoteAgent } from "./connect_to_other_node.ts";
@@ -49,6 +50,8 @@ export interface ConnectToAgentOptions {
    * member list. @default this node
    */
   node?: string | Member | undefined;
+  /** Accepts this node's agent even if it is too old for this version of Cell, so that it can be stopped. */
+  acceptsAnyVersion?: boolean;
 }
 
 /** A typed client of the agent. It reconnects after the agent has restarted. */
@@ -60,15 +63,28 @@ export interface AgentClient extends AgentMethods, AsyncDisposable {
 /**
  * Connects to the agent of this `$CELL_HOME`, or through it to another node's agent. Waits for an agent that is
  * starting, and throws UNAVAILABLE with advice if none runs. For another node it throws NOT_FOUND, with similar names,
- * if the node is unknown, and UNAVAILABLE if it has left or cannot be reached.
+ * if the node is unknown, and UNAVAILABLE if it has left or cannot be reached. Throws like `assertSupported`.
  */
-export async function connectToAgent({ node, timeoutMs }: ConnectToAgentOptions = {}): Promise<AgentClient> {
+export async function connectToAgent(options: ConnectToAgentOptions = {}): Promise<AgentClient> {
+  const { node, timeoutMs, acceptsAnyVersion = false } = options;
   const open = async (signatures: Signatures): Promise<AgentConnection> => {
     const ofOwn = node === undefined ? signatures : "compiled";
     const own = await (remoteNode()?.connectAgent(ofOwn) ?? connectAgent(undefined, ofOwn));
+    if (ofOwn === "compiled" && !acceptsAnyVersion) await checkVersion(own, timeoutMs);
     return node === undefined ? own : await connectRemoteAgent(own, node, signatures, timeoutMs);
   };
   return clientOf(withOlderSignatures(await open("compiled"), open), timeoutMs);
+}
+
+/** Closes the connection and throws if its agent is too old. An agent with this build's schema need not be asked. */
+async function checkVersion(connection: AgentConnection, timeoutMs: number | undefined): Promise<void> {
+  try {
+    if ((await connection.hello()).species === AGENT_SCHEMA.species) return;
+    assertSupported(await connection.call("status", [], timeoutMs === undefined ? {} : { timeoutMs }) as NodeStatus);
+  } catch (error) {
+    await connection.close();
+    throw error;
+  }
 }
 
 /** Asks the agent for its status, all in all for at most `timeoutMs`. Throws like `connectToAgent`. */
@@ -101,16 +117,20 @@ async function connectAgent(timeoutMs?: number, signatures: Signatures = "compil
 }
 
 /**
- * Wraps a connection for older agents. If an agent refuses a call only because of new optional properties that the call
- * does not set, the call is repeated with that agent's own signature.
+ * Wraps a connection for an agent of the previous version. If it refuses a call only because of new optional properties
+ * that the call does not set, the call is repeated with that agent's own signature. If it lacks the method, it is named.
  */
 function withOlderSignatures(
   connection: AgentConnection,
   open: (signatures: Signatures) => Promise<AgentConnection>,
 ): AgentConnection {
   return {
+    hello: () => connection.hello(),
     call: (method, args, options) =>
       connection.call(method, args, options).catch(async (error: unknown) => {
+        if (hasReason(error, "no-method") && method !== "status") {
+          throw lacksMethodError(await connection.call("status", [], options) as NodeStatus, method);
+        }
         if (!lacksOnlyUnusedProperties(error, args)) throw error;
         const older = await open("the agent's");
         return await older.call(method, args, options).finally(() => older.close());

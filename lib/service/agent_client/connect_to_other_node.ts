@@ -18,7 +18,8 @@ import {
   toCellError,
 } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import { createClient, DEFAULT_TIMEOUT_MS, type RpcClient } from "../../rpc/mod.ts";
+import { createClient, DEFAULT_TIMEOUT_MS, type Hello, type RpcClient } from "../../rpc/mod.ts";
+import { assertSupported } from "./agent_versions.ts";
 
 /** How long to wait for a closing tunnel to deliver its last bytes. */
 const END_MS_MAX = 1 * SECOND;
@@ -43,6 +44,7 @@ export async function connectRemoteAgent(
     // A given member may come from another node's list, where `isSelf` means that node.
     if (member.id === nodeId) return own;
     assertThere(member);
+    assertSupported({ node: member.name, version: member.version });
     return await RemoteAgent.open(own, member, cluster, signatures);
   } catch (error) {
     await own.close();
@@ -81,6 +83,10 @@ class RemoteAgent implements AgentConnection {
       const what = `reaching the nucleus of node ${name} (${address}): ${message}`;
       throw new CellError(code, what, { retryable, data, cause: error });
     }
+  }
+
+  hello(): Promise<Hello> {
+    return this.client.hello();
   }
 
   async call(method: string, args: readonly unknown[], options?: { timeoutMs?: number }): Promise<unknown> {

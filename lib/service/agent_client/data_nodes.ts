@@ -2,7 +2,6 @@ import { CellError, mapConcurrent, nameList, NOT_REACHABLE, type Reach, SECOND, 
 import type { KeptService, NodeDataStatus } from "../agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 import { requireKept } from "./fleet_queries.ts";
-import { unlessTooOld } from "./older_agents.ts";
 
 const ANSWER_MS_MAX = 10 * SECOND;
 const NODES_AT_ONCE = 16;
@@ -28,8 +27,7 @@ export async function surveyData(service: string): Promise<DataSurvey> {
     if (state === "failed") return void silent.push({ node: name, reason: `it is ${NOT_REACHABLE}`, isFailed: true });
     try {
       await using other = isSelf ? undefined : await connectToAgent({ node: id, timeoutMs: ANSWER_MS_MAX });
-      const status = await unlessTooOld((other ?? own).dataStatus(service));
-      if (status !== undefined) nodes.push({ ...status, nodeId: id });
+      nodes.push({ ...await (other ?? own).dataStatus(service), nodeId: id });
     } catch (error) {
       const { code, message } = toCellError(error);
       if (code !== "NOT_FOUND") silent.push({ node: name, reason: message, isFailed: false });

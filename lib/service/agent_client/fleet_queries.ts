@@ -1,7 +1,6 @@
 import type { FleetStatus, KeptService, Whereabouts } from "../agent_api/mod.ts";
 import { answerWithin, CellError, didYouMean, MS } from "../../base/mod.ts";
 import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
-import { isTooOld, unlessTooOld } from "./older_agents.ts";
 
 /**
  * The timeout for listing the cluster-managed services when the list only improves a message. It is short, because a
@@ -9,12 +8,9 @@ import { isTooOld, unlessTooOld } from "./older_agents.ts";
  */
 const HINT_MS_MAX = 300 * MS;
 
-/**
- * Returns the cluster-managed (kept) service of this name. Null if there is none, or if the agent is too old for kept
- * services.
- */
+/** Returns the cluster-managed (kept) service of this name; null if there is none. */
 export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
-  return await unlessTooOld(agent.kept(service)) ?? null;
+  return await agent.kept(service);
 }
 
 /**
@@ -34,16 +30,9 @@ export async function requireKept(agent: AgentClient, service: string): Promise<
   throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
 }
 
-/**
- * Returns the status of all cluster-managed (kept) services and of the nodes. Throws FAILED_PRECONDITION if the agent
- * is too old for kept services.
- */
-export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
-  try {
-    return await agent.fleet();
-  } catch (error) {
-    throw isTooOld(error) ? tooOldError(await agent.status()) : error;
-  }
+/** Returns the status of all cluster-managed (kept) services and of the nodes. */
+export function askFleet(agent: AgentClient): Promise<FleetStatus> {
+  return agent.fleet();
 }
 
 /**
@@ -59,28 +48,12 @@ export async function keptNames(agent: AgentClient): Promise<string[]> {
   return (await keptAtOnce(agent)).map(({ name }) => name);
 }
 
-/** Returns the other nodes on which a service is deployed or has files. The result is empty if the agent is too old. */
+/** Returns the other nodes on which a service is deployed or has files. */
 export async function whereaboutsOf(agent: AgentClient, service: string): Promise<Whereabouts> {
-  return await unlessTooOld(agent.whereabouts(service)) ?? { absence: null, deployedOn: [], filesOn: [] };
+  return await agent.whereabouts(service);
 }
 
-/**
- * Connects to the agent of this node, or of `node`, and checks that it supports kept services. Throws like `askFleet`.
- */
-export async function connectFleet(node?: string): Promise<AgentClient> {
-  const agent = await connectToAgent({ node });
-  try {
-    await askFleet(agent);
-    return agent;
-  } catch (error) {
-    await agent.close();
-    throw error;
-  }
-}
-
-function tooOldError({ node }: { node: string }): CellError {
-  return new CellError(
-    "FAILED_PRECONDITION",
-    `the agent of ${node} is too old for kept services. Install this binary there, then: cell restart nucleus`,
-  );
+/** Connects to the agent of this node, or of `node`. */
+export function connectFleet(node?: string): Promise<AgentClient> {
+  return connectToAgent({ node });
 }

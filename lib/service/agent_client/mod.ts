@@ -9,9 +9,13 @@
  * The questions that many commands ask are here too: about kept services (`fleet_queries.ts`), about where a service
  * runs (`service_elsewhere_hints.ts`), and one question to many nodes (`ask_nodes.ts`). None of them prints.
  *
+ * **An agent's version is checked here, and nowhere else** (`agent_versions.ts`). Connecting to an agent that is too old
+ * for this version fails. An agent of the previous version serves the methods that it has, and is named for the others.
+ *
  * This part loads neither the agent's database nor its supervisor.
  */
 export { isAbsent, runningAgent } from "./agent_status_probe.ts";
+export { assertSupported, REPLACE_ADVICE } from "./agent_versions.ts";
 export { answerOrWarning } from "./answer_or_warning.ts";
 export {
   ANSWER_MS_MAX,
@@ -28,5 +32,5 @@ export * from "./fleet_queries.ts";
 export { assertNotAway, otherNodesWith, runsOn, sayingWhere, servicesElsewhere } from "./service_elsewhere_hints.ts";
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
-export { ignoreOlderServer, isTooOld, unlessTooOld } from "./older_agents.ts";
+export { isTooOld } from "./older_agents.ts";
 export * from "./service_owners.ts";

@@ -1,25 +1,10 @@
-import { CellError, hasReason, notStartedError, toCellError } from "../../base/mod.ts";
+import { CellError, hasReason, notStartedError } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 
 /** Whether an error says that the agent is of an earlier version, which lacks the method that was called. */
 export function isTooOld(error: unknown): boolean {
   if (!(error instanceof CellError)) return false;
   return error.code === "UNIMPLEMENTED" || hasReason(error, "no-method");
-}
-
-/** The answer of an agent; undefined if it is too old to have the method. */
-export async function unlessTooOld<Answer>(call: Promise<Answer>): Promise<Answer | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (isTooOld(error)) return undefined;
-    throw error;
-  }
-}
-
-/** Rethrows an error unless the server may lack the method. Its deploy-only ssh key refuses every unknown method. */
-export function ignoreOlderServer(error: unknown): undefined {
-  if (!isTooOld(error) && toCellError(error).code !== "PERMISSION_DENIED") throw error;
 }
 
 /**

@@ -6,7 +6,6 @@ import type { PackagedApp } from "../agent_api/mod.ts";
 import { answeringMembers, askNodes } from "./ask_nodes.ts";
 import type { AgentClient } from "./connect_to_agent.ts";
 import { whereaboutsOf } from "./fleet_queries.ts";
-import { ignoreOlderServer, unlessTooOld } from "./older_agents.ts";
 
 /** A deployed service, and its application as APP or APP/STAGE. */
 export interface ServiceOwner extends Pick<PackagedApp, "service" | "app"> {
@@ -16,7 +15,7 @@ export interface ServiceOwner extends Pick<PackagedApp, "service" | "app"> {
 
 /** Returns the owners of the deployed ones among `services`, or of all deployed services. */
 export async function serviceOwners(agent: AgentClient, services?: readonly string[]): Promise<ServiceOwner[]> {
-  const members = (await unlessTooOld(agent.appMembers()) ?? [])
+  const members = (await agent.appMembers())
     .filter(({ service, isKept }) => isKept && (services?.includes(service) ?? true));
   const isUnrecorded = (service: string): boolean => !members.some((member) => member.service === service);
   const packaged = await packagedApps(agent, services?.filter(isUnrecorded));
@@ -28,16 +27,16 @@ export async function nameOwners(agent: AgentClient, services: readonly string[]
   const owners = await serviceOwners(agent, services);
   const free = services.filter((service) => !owners.some((owner) => owner.service === service));
   const waiting = await Promise.all(free.map(async (service): Promise<ServiceOwner[]> => {
-    const app = await agent.waitingApp(service).catch(ignoreOlderServer);
+    const app = await agent.waitingApp(service);
     return app ? [{ service, app, isWaiting: true }] : [];
   }));
   return [...owners, ...waiting.flat()];
 }
 
-/** Asks the nodes that run `services`, or all nodes, for `AppsApi.packagedApps`. A silent or older node adds none. */
+/** Asks the nodes that run `services`, or all nodes, for `AppsApi.packagedApps`. A silent node adds none. */
 export async function packagedApps(agent: AgentClient, services: string[] | undefined): Promise<PackagedApp[]> {
   if (services?.length === 0) return [];
-  const here = await agent.packagedApps(services).catch(ignoreOlderServer) ?? [];
+  const here = await agent.packagedApps(services);
   const missing = services?.filter((service) => !here.some((one) => one.service === service));
   const places = missing && await Promise.all(missing.map((service) => whereaboutsOf(agent, service)));
   const nodes = places?.flatMap(({ deployedOn }) => deployedOn);

@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { type CellError, hasReason, notStartedError } from "../../base/mod.ts";
+import { type CellError, notStartedError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
 import type { Directory, Endpoint, KeptSpecies } from "../../rpc/routing/mod.ts";
@@ -90,11 +90,9 @@ export class BridgedDirectory implements Directory {
     return { id: `bridge/${species ?? service}`, species, release: undefined, distance: 1, dial };
   }
 
-  /** Asks the agent for a socket that leads to the service. Throws `notHere` if the agent is absent or too old. */
+  /** Asks the agent for a socket that leads to the service. Throws `notHere` if the agent is absent. */
   async #reach(service: string, notHere: unknown, species = this.species): Promise<string> {
-    const path = await callAgent(this.access, "reach", service, species).catch((thrown: unknown) => {
-      throw hasReason(thrown, "no-method") ? notHere : thrown;
-    });
+    const path = await callAgent(this.access, "reach", service, species);
     if (path === undefined) throw notHere;
     // In a container the home may be mounted at another path than the agent knows.
     return join(this.access.home(), "run", basename(path));

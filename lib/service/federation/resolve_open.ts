@@ -1,4 +1,4 @@
-import { hasReason, notStartedError, toCellError } from "../../base/mod.ts";
+import { notStartedError, toCellError } from "../../base/mod.ts";
 import { ownNetwork } from "../../host/home/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
@@ -19,10 +19,7 @@ export async function resolveOpen(name: string, isUrgent: boolean): Promise<Open
   try {
     return await agent.resolveOpen(name, isUrgent);
   } catch (thrown) {
-    const error = toCellError(thrown);
-    throw hasReason(error, "no-method")
-      ? refusal("the node agent is too old for that. Run: cell restart nucleus")
-      : notStarted(error);
+    throw notStarted(toCellError(thrown));
   }
 }
 

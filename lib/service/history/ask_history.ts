@@ -1,6 +1,6 @@
-import { type CellError, NOT_REACHABLE } from "../../base/mod.ts";
+import { NOT_REACHABLE } from "../../base/mod.ts";
 import type { HistoryQuery, Member } from "../agent_api/mod.ts";
-import { ANSWER_MS_MAX, answeringMembers, askNodes, isTooOld } from "../agent_client/mod.ts";
+import { ANSWER_MS_MAX, answeringMembers, askNodes } from "../agent_client/mod.ts";
 import { selectEntries } from "./entry.ts";
 import { mergeHistories, type TimelineEntry } from "./merge.ts";
 
@@ -22,10 +22,6 @@ export async function askHistory(members: readonly Member[], query: HistoryQuery
   const away = members.filter((member) => !answering.has(member)).map(({ name, state }) => (
     { node: name, reason: state === "left" ? "it was shut down, or has left" : `it is ${NOT_REACHABLE}` }
   ));
-  const silent = answers.flatMap(({ member, error }) => error ? { node: member.name, reason: reasonOf(error) } : []);
+  const silent = answers.flatMap(({ member, error }) => error ? { node: member.name, reason: error.message } : []);
   return { entries: selectEntries(merged, query), unasked: [...away, ...silent] };
-}
-
-function reasonOf(error: CellError): string {
-  return isTooOld(error) ? "its version of Cell keeps no history" : error.message;
 }

@@ -9,7 +9,7 @@ import {
   type OpenService,
   PROCESS_SCHEMA,
 } from "../agent_api/mod.ts";
-import { notStartedError, SECOND, toCellError } from "../../base/mod.ts";
+import { notStartedError, SECOND } from "../../base/mod.ts";
 import { isListening, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, DEFAULT_LIMITS, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
@@ -122,18 +122,18 @@ export class LocalAgent implements NodeAgent {
   }
 
   credentials(request: CredentialsRequest): AgentStream<IssuedCredentials> {
-    return this.stream("credentialsWithRoots", [request], "credentials");
+    return this.stream("credentialsWithRoots", [request]);
   }
 
   advertise(advertisement: Advertisement): AgentStream<boolean> {
     return this.stream("advertise", [advertisement]);
   }
 
-  /** Any stream of the agent. `older` names the method to call instead if the agent is too old to have `method`. */
-  stream<T>(method: string, args: readonly unknown[], older?: string): AgentStream<T> {
+  /** Any stream of the agent. */
+  stream<T>(method: string, args: readonly unknown[]): AgentStream<T> {
     const closing = new AbortController();
     return {
-      [Symbol.asyncIterator]: () => this.#read<T>(method, args, closing.signal, older),
+      [Symbol.asyncIterator]: () => this.#read<T>(method, args, closing.signal),
       close: () => closing.abort(),
     };
   }
@@ -148,17 +148,12 @@ export class LocalAgent implements NodeAgent {
     return await outsideCalls(() => client.call(method, args, { timeoutMs })) as T;
   }
 
-  async *#read<T>(method: string, args: readonly unknown[], signal: AbortSignal, older?: string): AsyncGenerator<T> {
+  async *#read<T>(method: string, args: readonly unknown[], signal: AbortSignal): AsyncGenerator<T> {
     const carrier = this.#carrierWithRoom();
     carrier.streams++;
     try {
       const client = await carrier.connection.client();
-      try {
-        yield* client.stream(method, args, { signal }) as AsyncGenerator<T>;
-      } catch (error) {
-        if (older === undefined || toCellError(error).code !== "NOT_FOUND") throw error;
-        yield* client.stream(older, args, { signal }) as AsyncGenerator<T>;
-      }
+      yield* client.stream(method, args, { signal }) as AsyncGenerator<T>;
     } finally {
       carrier.streams--;
     }

@@ -7,16 +7,7 @@ import {
   type Published,
   type PublishOutcome,
 } from "../agent_api/mod.ts";
-import {
-  CellError,
-  type Code,
-  GrowableBuffer,
-  hasReason,
-  jsonText,
-  SECOND,
-  toCellError,
-  unserved,
-} from "../../base/mod.ts";
+import { CellError, type Code, GrowableBuffer, jsonText, SECOND, toCellError, unserved } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { recordedEventId } from "../../rpc/recording/mod.ts";
@@ -55,14 +46,6 @@ export function assertEventName(name: unknown): void {
 export function newEventId(): string {
   const [random] = crypto.getRandomValues(new BigUint64Array(1));
   return Date.now().toString(36) + random!.toString(36).padStart(13, "0");
-}
-
-/** Returns an error with advice if `error` comes from an agent that is too old for events; otherwise undefined. */
-export function withoutEvents(attempted: string, error: unknown): CellError | undefined {
-  if (!hasReason(error, "no-method")) return undefined;
-  const message =
-    `${attempted}: the agent is too old for events. Install this binary there, then: cell restart nucleus`;
-  return unserved(new CellError("FAILED_PRECONDITION", message, { cause: error }), NUCLEUS);
 }
 
 /** The destination of a process's events, normally the agent. */
@@ -158,8 +141,7 @@ export class EventPublisher {
       const inTest = process.env["NODE_ENV"] === "test" ? `. In a test, call mockEvent("${name}") of "cell/test"` : "";
       const message =
         `publishing ${name}: the node agent, which stores events, does not run here: start it with cell up${inTest}`;
-      throw withoutEvents(`publishing ${name}`, error) ??
-        unserved(new CellError("UNAVAILABLE", message, { cause: error }), NUCLEUS);
+      throw unserved(new CellError("UNAVAILABLE", message, { cause: error }), NUCLEUS);
     }
   }
 }

@@ -15,7 +15,7 @@ export {
   incompatibilitiesOfReleases,
 } from "./event_compatibility.ts";
 export { publishError } from "./event_outbox.ts";
-export { assertEventName, EventPublisher, newEventId, PUBLISHING, withoutEvents } from "./event_publisher.ts";
+export { assertEventName, EventPublisher, newEventId, PUBLISHING } from "./event_publisher.ts";
 export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event_types.ts";
 export { registerEvents, warnOfIncompatibleEvents } from "./register_events.ts";
 export { publishEvent, sendEventsThrough } from "./publish_event.ts";

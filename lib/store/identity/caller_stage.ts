@@ -3,7 +3,7 @@ import { recordedStage } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { Whereabouts } from "../../service/agent_api/mod.ts";
-import { connectToAgent, isTooOld } from "../../service/agent_client/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
 
 const ASK_MS_MAX = 5 * SECOND;
 
@@ -35,9 +35,8 @@ export async function stageOfCaller(
     stages.set(peer, stage);
     return stage;
   } catch (error) {
-    // Assume production if the agent predates stages, or if the service is known to be deployed there and its agent is
-    // down or refuses this node.
-    if (isTooOld(error) || isDeployed) return undefined;
+    // Assume production if the service is known to be deployed there, and its agent is down or refuses this node.
+    if (isDeployed) return undefined;
     const { message } = toCellError(error);
     throw new CellError("UNAVAILABLE", `asking the agent for the stage of ${service}: ${message}; nothing was done`);
   }

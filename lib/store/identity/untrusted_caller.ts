@@ -3,7 +3,7 @@ import { isServiceName } from "../../host/home/mod.ts";
 import { isUntrusted, storedPlansOf } from "../../host/sandbox/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { isSandboxed } from "../../service/mod.ts";
 
 const ASK_MS_MAX = 5 * SECOND;
@@ -35,7 +35,7 @@ async function askNode(service: string, node: string): Promise<boolean> {
   try {
     return await outsideCalls(async () => {
       await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
-      return await unlessTooOld(agent.isUntrusted(service, node)) ?? false;
+      return await agent.isUntrusted(service, node);
     });
   } catch (error) {
     const why = toCellError(error).message;

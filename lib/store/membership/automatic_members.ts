@@ -1,7 +1,7 @@
 import { alignedDelayMs, backoffMs, CellError, holdsWithin, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { membersOf } from "../../raft/mod.ts";
 import type { DeployRequest, Member as Node } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
@@ -220,14 +220,14 @@ async function intermittentNodes(
   members: readonly MemberStatus[],
   known: readonly Node[],
 ): Promise<string[][]> {
-  const own = await unlessTooOld(ownAgent.intermittentNodes()) ?? [];
+  const own = await ownAgent.intermittentNodes();
   const answers = await Promise.allSettled(members.map(async ({ member }) => {
     const node = nodeOf(member, known);
     if (node?.state !== "alive" || node.isSelf) return [];
     await using agent = await connectToAgent({ node: node.id, timeoutMs: ASK_MS_MAX });
     return await agent.intermittentNodes();
   }));
-  // An agent that is too old or does not answer is no witness, and must not prevent other changes.
+  // An agent that does not answer is no witness, and must not prevent other changes.
   return [own, ...answers.map((answer) => answer.status === "fulfilled" ? answer.value : [])];
 }
 

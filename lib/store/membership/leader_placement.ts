@@ -3,7 +3,7 @@
  * on that site wherever its leader is. With the leader there, commits and frequent heartbeats do not cross the line.
  */
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
 import { nodeOf } from "./automatic_plan.ts";
 import type { GroupMembership } from "./group_membership.ts";
@@ -53,8 +53,8 @@ export class LeaderPlacement {
     await links.refresh();
     await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const nodes = await agent.members();
-    const exposures = await unlessTooOld(agent.nodeExposures()) ?? [];
-    const intermittent = await unlessTooOld(agent.intermittentNodes()) ?? [];
+    const exposures = await agent.nodeExposures();
+    const intermittent = await agent.intermittentNodes();
     return voters.map((id) => {
       const node = nodeOf(id, nodes);
       const staysUp = node !== undefined && !intermittent.includes(node.id);

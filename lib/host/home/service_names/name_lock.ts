@@ -38,10 +38,7 @@ export interface LockRecord {
   readonly release?: number;
   /** The transports that the owner supports; absent for an old version that supports only sockets. */
   readonly transports?: readonly string[];
-  /**
-   * Set if the lock's owner runs a Cell version that supports stages (`--stage`), and so can refuse callers from a
-   * stage.
-   */
+  /** An agent of Cell 0.4.0 starts no service of a stage while a lock lacks this. */
   readonly stages?: true | undefined;
   /** For the agent: whether its network is on; absent while it is starting. */
   readonly network?: boolean;

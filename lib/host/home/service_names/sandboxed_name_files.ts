@@ -19,7 +19,6 @@ import {
   isStillThere,
   type NamePaths,
   namePaths,
-  readRecord,
   recordOf,
   removeSocket,
   removeStaleFiles,
@@ -63,15 +62,7 @@ export async function publishName(
 ): Promise<void> {
   const fd = openSync(ownLock(folder), "r+");
   try {
-    // Keep the `stages` flag that the worker's lock file already has. The flag says that the worker supports `--stage`,
-    // which a worker started by an older agent may not.
-    const before = readRecord(fd);
-    signLock(fd, {
-      pid,
-      ...origin,
-      transports: TRANSPORTS_OFFERED,
-      stages: before?.pid === pid ? before.stages : true,
-    });
+    signLock(fd, { pid, ...origin, transports: TRANSPORTS_OFFERED, stages: true });
     if (isStillThere(fd, pathsOf(formatInstanceId({ service, number })).lock)) return;
   } finally {
     closeSync(fd);
