@@ -1,6 +1,6 @@
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { decodeText, KIB, MS, pathTimeoutMs, pollWithin, RTT_MS_MAX, SECOND, UsageError } from "../../lib/base/mod.ts";
+import { CellError, olderNodesText, decodeText, KIB, MS, pathTimeoutMs, pollWithin, RTT_MS_MAX, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { joinWarnings } from "../../lib/deploy/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -53,6 +53,7 @@ export function command(): AnyCommand {
       await ensureAgent(locationOf(location));
       await using agent = await connectToAgent({ timeoutMs: JOIN_MS_MAX });
       const { before, status, members } = await join(agent, joinArguments);
+      await leaveOlderNodes(agent, members);
       if (joinArguments !== undefined) warn(await joinWarnings(agent));
       if (json) return await printJson(status);
       const style = stderrStyle();
@@ -89,6 +90,14 @@ async function join(agent: AgentClient, joinArguments: JoinArguments | undefined
   );
   const status = await agent.join(joinArguments?.token, joinArguments?.address).finally(() => clearTimeout(timer));
   return { before, status, members: await membersSoon(agent) };
+}
+
+/** Leaves again, and throws FAILED_PRECONDITION, if a member is too old. Only a member learns the versions of the others. */
+async function leaveOlderNodes(agent: AgentClient, members: readonly Member[]): Promise<void> {
+  const older = olderNodesText(members);
+  if (older === undefined) return;
+  await agent.leave();
+  throw new CellError("FAILED_PRECONDITION", `joining: ${older}. Then run cell join here, without a token`);
 }
 
 /** Returns the progress message that describes how the node will join. */

@@ -71,7 +71,7 @@ describe.skipIf(lacksLevel("bubblewrap")).each(USERS)("a service lent by %s", (u
     }
     const instance = { service: name, instance: `${name}@1` };
     const streams = {
-      credentials: [{ ...instance, publicKey: new Uint8Array(32) }],
+      credentialsWithRoots: [{ ...instance, publicKey: new Uint8Array(32) }],
       offerEvents: [name, instance.instance, "{}"],
     };
     for (const [method, args] of Object.entries(streams)) {

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, orElse } from "../../base/mod.ts";
+import { CellError, isOlderNode, MINUTE, OLDEST_PEER_VERSION, orElse } from "../../base/mod.ts";
 import { runChild } from "../../host/sys/mod.ts";
 
 const CHILD_OPTIONS = { cwd: "/", timeout: MINUTE, killSignal: "SIGKILL" } as const;
@@ -19,6 +19,9 @@ export async function checkBuild(next: string, current: string, allowsDowngrade:
   const [wanted, running] = await Promise.all([buildOf(next), buildOf(current)]);
   if (typeof wanted === "string") {
     throw refusal(`the new binary does not start, or is from before cell upgrade (${wanted})`);
+  }
+  if (isOlderNode(wanted)) {
+    throw refusal(`the new binary is Cell ${wanted.version}, and a node returns to ${OLDEST_PEER_VERSION} at most`);
   }
   if (allowsDowngrade || typeof running === "string" || !isOlder(wanted, running)) return;
   throw refusal(`${buildText(wanted)} is older than the node's ${buildText(running)}, and needs --allow-downgrade`);

@@ -83,24 +83,13 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
     return Promise.resolve();
   }
 
-  credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
-    return this.#certify({ ...request, knowsRoots: false });
-  }
-
-  credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
-    return this.#certify({ ...request, knowsRoots: true });
-  }
-
-  async *#certify(
-    request: CredentialsRequest & { knowsRoots: boolean },
-  ): AsyncGenerator<IssuedCredentials, void, void> {
+  async *credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
     const { service, instance } = request;
     const process = ProcessAttestor.calling(`certifying ${instance.slice(0, 128)}`);
     process.identify(service, instance);
     const { signal } = currentCall()!;
     const network = await this.clusterOfNode.whenOn(signal);
     if (network === undefined) return;
-    using _process = network.authorities.processes.add(instance, request.knowsRoots);
     yield* issueCredentials(request, process, network, AbortSignal.any([signal, network.ended]));
   }
 

@@ -12,11 +12,9 @@ import {
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 import type { PeerHandlers } from "../peer_api/mod.ts";
-import type { KnownMembers } from "../persistence/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 import { demoteRemoved, reissueRemovals } from "./removal_reissue.ts";
-import { ProcessVersions } from "./multi_root_support_check.ts";
 import { RootListSync } from "./root_list_sync.ts";
 
 /** The dependencies of `AuthorityManager`. */
@@ -25,7 +23,6 @@ export interface AuthorityManagerOptions {
   readonly tokens: Tokens;
   readonly revocations: RevocationSet;
   readonly remoteNodes: RemoteNodes;
-  readonly known: KnownMembers;
   readonly handlers: PeerHandlers;
   stored(): StoredIdentity;
   /** Returns the gossip node, or undefined before gossip has started. */
@@ -45,7 +42,6 @@ export interface AuthorityManagerOptions {
 export class AuthorityManager implements Disposable {
   readonly signedRoots: SignedRootList;
   readonly sync: RootListSync;
-  readonly processes = new ProcessVersions();
   #authorityIds: readonly string[];
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -55,7 +51,7 @@ export class AuthorityManager implements Disposable {
     this.#authorityIds = this.signedRoots.list.authorities();
     this.sync = new RootListSync({
       signedRoots: this.signedRoots,
-      listeners: () => options.gossip() === undefined ? [] : remoteNodes.living().filter((id) => this.knowsRoots(id)),
+      listeners: () => options.gossip() === undefined ? [] : remoteNodes.living(),
       agentOf: (node) => remoteNodes.agentOf(node),
       log,
     });
@@ -63,7 +59,7 @@ export class AuthorityManager implements Disposable {
     options.handlers.answer({
       roots: (_caller, message) => this.sync.answer(message),
       holderKey: () => rootStore.makeKey(),
-      outdated: () => this.processes.outdated(),
+      outdated: () => [],
     });
   }
 
@@ -88,12 +84,6 @@ export class AuthorityManager implements Disposable {
 
   get #identity(): NodeIdentity {
     return this.options.stored().node;
-  }
-
-  /** Reports whether a member's agent supported multiple root keys when it was last seen. */
-  knowsRoots(node: string): boolean {
-    const record = this.options.gossip()?.member(node)?.record;
-    return record === undefined ? this.options.known.knowsRoots(node) : record.knowsRoots === true;
   }
 
   /**

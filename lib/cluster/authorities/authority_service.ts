@@ -27,7 +27,7 @@ import { findRemovalTarget } from "./removal_target.ts";
 import { assertStored, demoteIn, type DemotionRequest } from "./demotions.ts";
 import { AuthorityNames } from "./authority_names.ts";
 import { askAll, type AuthorityCall, forwardCall } from "./forward_call.ts";
-import { promoteKey, promoteMember } from "./promotions.ts";
+import { grant, promoteMember } from "./promotions.ts";
 
 /** The methods of `ClusterApi` that need an authority. */
 export type MembershipApi = Pick<ClusterApi, "createToken" | "tokens" | "revokeToken" | "removeMember">;
@@ -102,7 +102,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     if (this.#promoting.has(member.id)) throw new CellError("ABORTED", `${what}: another command is doing that now`);
     this.#promoting.add(member.id);
     try {
-      return { holder: names.describe(await promoteMember({ what, network, members, signer }, member)), isNew: true };
+      return { holder: names.describe(await promoteMember({ what, network, signer }, member)), isNew: true };
     } finally {
       this.#promoting.delete(member.id);
     }
@@ -112,7 +112,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     const context = await this.#context("making a recovery key", recoveryKey);
     const signer = context.signers.at(-1);
     if (signer === undefined) return await this.#forwardCall(context, (agent) => agent.addRecoveryKey(publicKey));
-    return { holder: context.names.describe(await promoteKey({ ...context, signer }, publicKey)), isNew: true };
+    return { holder: context.names.describe(await grant({ ...context, signer }, publicKey)), isNew: true };
   }
 
   async demote(authority: string, recoveryKey?: Uint8Array): Promise<Demoted> {

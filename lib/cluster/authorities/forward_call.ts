@@ -39,12 +39,10 @@ export async function forwardCall<T>(
   authorities: readonly Member[],
   call: AuthorityCall<T>,
 ): Promise<T> {
-  const older = authorities.filter(({ id }) => !network.authorities.knowsRoots(id));
-  const reasons = older.map(({ name }) => `${name} runs an older version: run the command there`);
+  const reasons: string[] = [];
   const silent: string[] = [];
-  const asked = authorities.filter((one) => !older.includes(one));
   const isHidden = ({ id }: Member) => network.remoteNodes.relaysOf(id).length > 0;
-  for (const group of [asked.filter((one) => !isHidden(one)), asked.filter(isHidden)]) {
+  for (const group of [authorities.filter((one) => !isHidden(one)), authorities.filter(isHidden)]) {
     // Probe in parallel: gossip still lists an authority that has just died, and waiting for it would delay the call.
     const probes = new Map(group.map((authority) => [authority, probe(network, authority)]));
     while (probes.size > 0) {

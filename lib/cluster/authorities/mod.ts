@@ -7,17 +7,15 @@
  * new cluster.
  *
  * **Promoting** (`promotions.ts`). The node generates a key pair and sends the public key. An authority signs a grant
- * for that key. Copying the founder's key was rejected, because a copy could never be revoked. The first grant waits
- * until all agents and workers support multiple roots (`multi_root_support_check.ts`), because older versions would
- * reject the nodes that a new authority certifies.
+ * for that key. Copying the founder's key was rejected, because a copy could never be revoked.
  *
  * **Demoting** (`demotions.ts`) keeps all members that the signer knows. A member whose certificate was signed by the
  * demoted key requests a new certificate from an authority immediately, or when it is online again
  * (`../credentials/node_certificate_renewer.ts`). Authorities re-sign the removals that the demoted key signed
  * (`removal_reissue.ts`).
  *
- * **Spreading** (`root_list_sync.ts`). The root list has its own RPC method, because nodes of version 5e40779 reject
- * longer gossip exchanges. A node that changes the list sends it to all members. A node that receives a change forwards
+ * **Spreading** (`root_list_sync.ts`). The root list has its own RPC method.
+ * A node that changes the list sends it to all members. A node that receives a change forwards
  * it to a few. Two nodes compare list digests before each gossip exchange, so the list arrives before the records and
  * removals that depend on it.
  *

@@ -4,20 +4,17 @@ import { type Authority, nodeIdOf, PUBLIC_KEY_BYTES } from "../../net/identity/m
 import type { RootId } from "../../net/root_key_rules/mod.ts";
 import type { AuthorityNetwork } from "./dependencies.ts";
 import { assertStored, assertTaken } from "./demotions.ts";
-import { assertReady } from "./multi_root_support_check.ts";
 
 /** A request to make a node or a recovery key an authority. */
 export interface PromotionRequest {
   /** The operation's description in error messages, such as "promoting bob". */
   readonly what: string;
   readonly network: AuthorityNetwork;
-  /** All members, including this node. */
-  readonly members: readonly Member[];
   readonly signer: Authority;
 }
 
 /**
- * Makes a member an authority and returns its key's id. Throws the errors of `assertReady`, or UNAVAILABLE if the
+ * Makes a member an authority and returns its key's id. Throws UNAVAILABLE if the
  * member is down.
  */
 export async function promoteMember(request: PromotionRequest, member: Member): Promise<RootId> {
@@ -28,7 +25,6 @@ export async function promoteMember(request: PromotionRequest, member: Member): 
     const reason = `Node ${member.name} has ${member.state}, and has to run to make its key. Start it first`;
     throw new CellError("UNAVAILABLE", `${what}: ${reason}.`, { data: { waitsFor: [reason] } });
   }
-  await assertUnderstood(request);
   if (member.isSelf) return await grant(request, authorities.rootStore.makeKey(), member.id);
   const agent = remoteNodes.agentOf(member.id);
   const publicKey = await agent.holderKey().catch((error: unknown) => {
@@ -41,29 +37,8 @@ export async function promoteMember(request: PromotionRequest, member: Member): 
   return root;
 }
 
-/** Makes a recovery key an authority and returns its id. Throws the errors of `assertReady`. */
-export async function promoteKey(request: PromotionRequest, publicKey: Uint8Array): Promise<RootId> {
-  await assertUnderstood(request);
-  return await grant(request, publicKey, undefined);
-}
-
-/**
- * Checks that all members support multiple roots, on the first promotion only. Otherwise a stolen node could delay its
- * own demotion by claiming to be outdated.
- */
-async function assertUnderstood(
-  { what, network: { authorities, remoteNodes }, members }: PromotionRequest,
-): Promise<void> {
-  if (!authorities.signedRoots.list.isEmpty) return;
-  const here = { outdated: () => Promise.resolve(authorities.processes.outdated()) };
-  await assertReady(what, {
-    members,
-    knowsRoots: (node) => authorities.knowsRoots(node),
-    agentOf: ({ id, isSelf }) => isSelf ? here : remoteNodes.agentOf(id),
-  });
-}
-
-async function grant(request: PromotionRequest, publicKey: Uint8Array, node: string | undefined): Promise<RootId> {
+/** Makes the key of a node, or a recovery key, an authority and returns its id. */
+export async function grant(request: PromotionRequest, publicKey: Uint8Array, node?: string): Promise<RootId> {
   const { what, signer, network: { authorities, identity } } = request;
   if (publicKey.length !== PUBLIC_KEY_BYTES || authorities.signedRoots.list.isRoot(nodeIdOf(publicKey))) {
     throw new CellError("INVALID_ARGUMENT", `${what}: expected a new public key of ${PUBLIC_KEY_BYTES} bytes`);

@@ -1,5 +1,5 @@
 import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
-import { answerWithin, backoffMs, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, backoffMs, isPrivateAddress, MINUTE, MS, SECOND } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import { BypassOpener, type DialBypass, type Tunnel } from "./bypass/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
@@ -162,8 +162,8 @@ export class ReverseTunnels implements Disposable {
   async #ask(node: string, state: RelayState, own: NodeRecord): Promise<void> {
     state.isAsking = true;
     try {
-      // If the relay has seen this node behind NAT before, keep that result. An agent of version fdf4ef19 wrongly
-      // answers false if it has just started and does not know this node yet.
+      // If the relay has seen this node behind NAT before, keep that result. A relay that has just started may not know
+      // this node yet.
       const asked = this.options.agentOf(node).isBehindRouter();
       const hasRestarted = state.isNeeded === undefined && this.#witnesses.has(node);
       const isTranslated = await (hasRestarted ? answerWithin(asked, CONFIRM_MS_MAX) : asked);
@@ -174,11 +174,8 @@ export class ReverseTunnels implements Disposable {
       if (state.isNeeded) this.#openTunnel(node, state);
       this.#announce();
       void this.#probeIfDue(node, state, own);
-    } catch (error) {
-      // Do not retry after NOT_FOUND: an agent of version 5e40779 has no `isBehindRouter` method.
-      if (toCellError(error).code !== "NOT_FOUND" && ++state.failures <= QUICK_RETRIES_MAX) {
-        this.checkSoon(backoffMs(state.failures, SETTLE_MS, RETRY_MS));
-      }
+    } catch {
+      if (++state.failures <= QUICK_RETRIES_MAX) this.checkSoon(backoffMs(state.failures, SETTLE_MS, RETRY_MS));
     } finally {
       state.isAsking = false;
     }
@@ -205,9 +202,7 @@ export class ReverseTunnels implements Disposable {
         this.#openTunnel(node, state);
       }
       this.#announce();
-    } catch (error) {
-      // Agents up to version cfcee229 have no `reachBack` method.
-      if (toCellError(error).code === "NOT_FOUND") return;
+    } catch {
       const pauseMs = backoffMs(++state.misses, RETRY_MS, PROBE_MS);
       state.probeAtMs = performance.now() + pauseMs;
       this.checkSoon(pauseMs + SETTLE_MS);
@@ -222,8 +217,7 @@ export class ReverseTunnels implements Disposable {
     state.link = link;
     state.tunnel = tunnel;
     this.options.accept(link);
-    // Send a gossip hello. After a power cut, an agent of version fdf4ef19 answers an unknown node's pings, but adds
-    // that node as a member only after a hello.
+    // Send a gossip hello. After a power cut, the relay may not know this node.
     this.options.greet(node);
     const pings = setInterval(() => this.options.ping(node), PING_MS).unref();
     void ended.then(() => {

@@ -97,7 +97,7 @@ export class CoordinateManager {
     this.#answerPings();
   }
 
-  /** Records a node's answer to a ping. `bytes` is its coordinate sample, which older versions do not send. */
+  /** Records a node's answer to a ping. `bytes` is its coordinate sample. */
   onRoundTrip(node: string, rttMs: number, bytes: Uint8Array | undefined): void {
     if (this.#isStopped) return;
     const sample = bytes && decodeSample(bytes);

@@ -1,4 +1,4 @@
-import { type CellError, MINUTE, type Notifier, notStartedError } from "../../base/mod.ts";
+import { MINUTE, type Notifier } from "../../base/mod.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../../net/identity/mod.ts";
 import type { CredentialsRequest, IssuedCredentials } from "../../service/agent_api/mod.ts";
 import type { ProcessAttestor } from "./process_attestor.ts";
@@ -36,10 +36,10 @@ export interface CredentialsIssuer {
 /**
  * Yields credentials for a local process: immediately, again before they expire, and whenever `renewed` is notified.
  * Ends when `signal` is aborted. Throws PERMISSION_DENIED if the process is not, or no longer, the instance that it
- * claims to be, and FAILED_PRECONDITION if the process would be unable to read its certificate chain.
+ * claims to be.
  */
 export async function* issueCredentials(
-  { service, instance, publicKey, knowsRoots }: CredentialsRequest & { readonly knowsRoots?: boolean },
+  { service, instance, publicKey }: CredentialsRequest,
   process: Pick<ProcessAttestor, "identify">,
   issuer: CredentialsIssuer,
   signal: AbortSignal,
@@ -48,7 +48,6 @@ export async function* issueCredentials(
     const { identity, renewed } = issuer;
     const seen = renewed.count;
     const certified = process.identify(service, instance);
-    if (!knowsRoots && identity.lineage.length > 0) throw tooOld(instance);
     const nowMs = Date.now();
     const roots = issuer.roots();
     const { chainPem, notAfterMs } = await identity.issueInstance({ publicKey, ...certified }, nowMs);
@@ -67,10 +66,4 @@ export async function* issueCredentials(
     const delayMs = Math.max(RENEW_AFTER_MS_MIN, Math.min(RENEW_AFTER_MS, (notAfterMs - nowMs) / 2));
     await renewed.after(seen, signal, delayMs);
   }
-}
-
-function tooOld(instance: string): CellError {
-  const why = "it runs a version of cell that supports only one authority, and another one has certified this node";
-  const message = `certifying ${instance.slice(0, 128)}: ${why}. Start it with this version.`;
-  return notStartedError("FAILED_PRECONDITION", message);
 }

@@ -176,7 +176,7 @@ async function askAsNext<Answer>(name: string, ask: (name: string) => Promise<An
     } catch (error) {
       const { code, data } = toCellError(error);
       if (code !== "ALREADY_EXISTS" || number > NAMES_MAX) throw error;
-      // An earlier version does not suggest a free name, so fall back to the next number.
+      // The other node may suggest only a numbered form of this name.
       const free = (data as { free?: unknown } | undefined)?.free;
       called = typeof free === "string" && isNumbered(free, name) ? free : numbered(name, number);
     }

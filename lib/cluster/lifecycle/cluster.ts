@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { CatalogInstance, IssuedToken, NetworkCondition, TokenRequest } from "../../service/agent_api/mod.ts";
-import { CellError, type Notifier, notStartedError, toCellError } from "../../base/mod.ts";
+import { CellError, type Notifier, notStartedError, olderNodesText, toCellError } from "../../base/mod.ts";
 import { seekKeyOf } from "../gossip/lan_discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../../host/home/mod.ts";
 import {
@@ -118,6 +118,7 @@ export class Cluster {
       skew: this.#network?.skew,
       copy: this.#network?.copy,
       trouble: this.#network?.authorities.trouble,
+      olderNodes: olderNodesText(this.#network?.remoteNodes.members() ?? []),
       failure: this.#failure,
       // Reading `cluster.json` can throw, so use it only after `begin` has succeeded.
       memory: this.#hasBegun && this.#failure === undefined ? this.#file.memory : undefined,

@@ -23,7 +23,6 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
     tokens,
     revocations: context.revocations,
     remoteNodes: context.remoteNodes,
-    known: context.known,
     handlers: context.handlers,
     stored: () => context.stored,
     gossip: () => context.gossip,
@@ -99,6 +98,7 @@ export function makePortHandlers(context: NetworkContext, admission: Admission):
   }));
   return handlers.guarded({
     isManager: (id) => admission.isManager(id),
+    refusalOf: (id) => context.gossip && context.remoteNodes.refusalOf(id),
     nameOf: (id) => context.remoteNodes.nameOf(id),
   });
 }

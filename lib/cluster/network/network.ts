@@ -239,7 +239,7 @@ export class Network implements CredentialsIssuer {
   /** Before a restart of the agent: lets the relayed calls finish, while the rest of the network still works for them. */
   async drainRelays(timeoutMs: number): Promise<void> {
     const { relayTable, reverseTunnels, remoteNodes } = this.#context;
-    // Ignore failures: if a relay is too old or does not answer, its callers learn of the restart when the tunnel
+    // Ignore failures: if a relay does not answer, its callers learn of the restart when the tunnel
     // drains.
     await relayTable.drain(timeoutMs, () =>
       void Promise.allSettled(

@@ -30,6 +30,8 @@ export interface NetworkFacts {
   readonly copy?: CopyFacts | undefined;
   /** Why the others refuse this node's certificate. */
   readonly trouble?: string | undefined;
+  /** Names the members that are too old for this version. */
+  readonly olderNodes?: string | undefined;
   /** The error of the last attempt to turn the network on. */
   readonly failure: string | undefined;
   /** The saved network state; undefined until it has been read. */
@@ -62,9 +64,10 @@ export function networkCondition(facts: NetworkFacts): NetworkCondition {
 }
 
 /** Everything that impairs a network that is on. */
-export function networkFindings({ knownAs, name, skew, copy, trouble }: NetworkFacts): KnownFinding[] {
+export function networkFindings({ knownAs, name, skew, copy, trouble, olderNodes }: NetworkFacts): KnownFinding[] {
   if (knownAs === undefined) return [];
   const findings: KnownFinding[] = [];
+  if (olderNodes !== undefined) findings.push({ code: "node-outdated", text: olderNodes });
   if (copy !== undefined) findings.push({ code: "key-copied", subject: copy.name, text: copied(copy) });
   if (trouble !== undefined) findings.push({ code: "authority-demoted", text: trouble });
   // The other node is no subject: a node with a wrong clock names whichever node it has heard last.

@@ -1,4 +1,3 @@
-import { toCellError } from "../../base/mod.ts";
 import { LAN, LOCAL, WAN } from "../gossip/membership/mod.ts";
 import { type GossipEvents, GossipNode, type GossipStreams, interfacesAt } from "../gossip/mod.ts";
 import { GOSSIP_PORT } from "../../host/home/mod.ts";
@@ -99,11 +98,8 @@ function streamsOver({ peers, paths }: NetworkContext, authorities: AuthorityMan
       // Drop the connection to a node that has rebooted or moved, since it would hang until it timed out.
       if (target.node !== undefined) peers.dropMoved(target.node);
       const agent = peers.of(target);
-      // Sync the root list first, since records and removals may depend on it. An agent of version 5e40779 lacks this
-      // method.
-      await authorities.sync.compare(agent).catch((error: unknown) => {
-        if (toCellError(error).code !== "NOT_FOUND") throw error;
-      });
+      // Sync the root list first, since records and removals may depend on it.
+      await authorities.sync.compare(agent);
       return await agent.exchange(request, signal);
     },
     rttOf: (target) => paths.rttOf(target),

@@ -27,7 +27,7 @@ test("agents.json is what the code makes; `make vectors` writes it again", async
 test("the schemas of what agents are asked are schemas, with their genes", () => {
   expect(Object.keys(parseSchema(agents).methods)).toEqual(expect.arrayContaining(["agent", "exchange", "roots"]));
   expect(Object.keys(parseSchema(joinSchema).methods)).toEqual(["join"]);
-  expect(Object.keys(parseSchema(own).methods)).toContain("credentials");
+  expect(Object.keys(parseSchema(own).methods)).toContain("credentialsWithRoots");
 });
 
 test("an independent decoder finds a request in the arguments, and an answer that makes its sender a member", () => {

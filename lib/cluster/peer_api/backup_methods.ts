@@ -9,7 +9,7 @@ const object = [...folder, { name: "name", type: path }] as const;
 const content = { kind: "bytes", maxLength: 12 * MIB } as const;
 const time = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as const;
 /** An object passes the caller's uplink, and then the storage's own attempts. */
-const common = { since: "0.4.0", from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as const;
+const common = { from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as const;
 
 /**
  * The methods of the cluster's backup. The writer calls `sealedForBackup`. With the others, the owner of a service's data
@@ -18,14 +18,13 @@ const common = { since: "0.4.0", from: "agent", idempotent: true, timeoutMs: 10 
 export const BACKUP_METHODS = {
   /** Returns an envelope, also sealed for the backup's key; empty if this node cannot open it. Only the writer may ask. */
   sealedForBackup: {
-    since: "0.4.0",
     from: "agent",
     idempotent: true,
     params: [{ name: "id", type: path }, { name: "publicKey", type: { kind: "bytes", maxLength: 32 } }],
     result: content,
   },
   /** Returns the key of the service's folder. */
-  backupSecret: { since: "0.4.0", from: "agent", idempotent: true, params: [...folder], result: path },
+  backupSecret: { from: "agent", idempotent: true, params: [...folder], result: path },
   putBackupObject: { ...common, params: [...object, { name: "bytes", type: content }], result: { kind: "undefined" } },
   /** Returns the object, or nothing if it is missing. */
   getBackupObject: { ...common, params: [...object], result: { kind: "array", items: content, maxItems: 1 } },
@@ -33,7 +32,6 @@ export const BACKUP_METHODS = {
   removeBackupObject: { ...common, params: [...object], result: { kind: "undefined" } },
   /** Streams the objects below the folder `name`. */
   listBackupObjects: {
-    since: "0.4.0",
     from: "agent",
     params: [...object],
     result: { kind: "object", properties: { name: { type: path }, storedAtMs: { type: time } } },

@@ -25,7 +25,6 @@ export { type PeerAnswers, type PeerCaller, PeerHandlers } from "./peer_handlers
 export {
   CERTIFICATE_BATCH_MAX,
   CERTIFICATE_RECORDS_MAX,
-  OUTDATED_MAX,
   SEALED_FILE_BYTES_MAX,
   SPECIES_CALLERS_MAX,
   TUNNEL_WINDOW_BYTES,

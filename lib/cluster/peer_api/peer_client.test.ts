@@ -3,8 +3,6 @@ import { until } from "../../../test/harness/until.ts";
 import { KIB } from "../../base/mod.ts";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { createClient, createServer, type RpcClient } from "../../rpc/mod.ts";
-import { finishSchema } from "../../schema/mod.ts";
-import { isTooOld } from "../../service/agent_client/mod.ts";
 import { peerClient } from "./peer_client.ts";
 import { TUNNEL_WINDOW_BYTES } from "./peer_methods.ts";
 import { PEER_ROWS, PEER_SCHEMA } from "./peer_schema.ts";
@@ -22,22 +20,6 @@ test("a relay may send a whole tunnel window ahead of the node behind the router
   await peerClient("bob", () => Promise.resolve(client)).tether(new ReadableStream<Uint8Array>()).next();
   await until(() => sentBytes >= TUNNEL_WINDOW_BYTES, "the window to fill");
   expect(sentBytes).toBe(TUNNEL_WINDOW_BYTES);
-  await client.close();
-});
-
-test("a method that an older agent lacks fails with the node's name and the version that it needs", async () => {
-  const schema = finishSchema({ name: "nucleus", methods: {}, types: {} });
-  const [there, here] = memoryLinks();
-  createServer({ schema, handlers: {}, instance: "nucleus" }).accept(there);
-  const client = createClient(here, { schema: PEER_SCHEMA, service: "nucleus" });
-  const agent = peerClient("bob", () => Promise.resolve(client));
-  const calls = { errorPage: () => agent.errorPage("shop"), imageBlob: () => agent.imageBlob("digest", 0).next() };
-  for (const [name, call] of Object.entries(calls)) {
-    const error = await call().catch((thrown: unknown) => thrown);
-    const message = `bob runs a cell that is too old for ${name}, which needs version 0.3.0`;
-    expect(error).toMatchObject({ code: "NOT_FOUND", message, data: { started: false } });
-    expect(isTooOld(error)).toBe(true);
-  }
   await client.close();
 });
 

@@ -1,13 +1,5 @@
 import { DEFAULT_TIMEOUT_MS, type RpcClient } from "../../rpc/mod.ts";
-import {
-  amended,
-  CELL_VERSIONS,
-  hasReason,
-  isSlowPath,
-  pathTimeoutMs,
-  toCellError,
-  tooOldFor,
-} from "../../base/mod.ts";
+import { amended, hasReason, isSlowPath, pathTimeoutMs, toCellError, tooOldFor } from "../../base/mod.ts";
 import type { PeerMethod } from "./peer_method.ts";
 import { PEER_ROWS, type PeerApi } from "./peer_schema.ts";
 
@@ -32,8 +24,7 @@ export function peerClient(
       };
     };
     function fail(thrown: unknown): never {
-      // An agent that lacks a method of the first version has that version too, so naming it would mislead.
-      if (!hasReason(thrown, "no-method") || since === CELL_VERSIONS[0]) throw thrown;
+      if (!hasReason(thrown, "no-method") || since === undefined) throw thrown;
       throw amended(toCellError(thrown), { message: `${node} ${tooOldFor(name)}, which needs version ${since}` });
     }
     async function* stream(...args: unknown[]): AsyncGenerator<unknown, void, void> {

@@ -29,6 +29,8 @@ export interface Managers {
   isManager(node: string): boolean;
   /** Returns the name in a node's certificate, or undefined for an unknown node. */
   nameOf(node: string): string | undefined;
+  /** Returns the error for the calls of a node that is too old for the cluster. */
+  refusalOf?(node: string): CellError | undefined;
 }
 
 /** Collects one handler for each method between agents, and wraps each in an authorization check for the server. */
@@ -48,16 +50,18 @@ export class PeerHandlers {
 
   /** The handlers for a server of `PEER_SCHEMA`. A method without a handler answers UNIMPLEMENTED. */
   guarded(managers: Managers): Record<string, Handler> {
-    return Object.fromEntries(PEER_ROWS.map(([name, { from }]) => {
+    return Object.fromEntries(PEER_ROWS.map(([name, method]) => {
       const answer = (this.#answers[name] ?? unanswered(name)) as (caller: PeerCaller, ...args: unknown[]) => unknown;
-      return [name, { fn: (...args: unknown[]) => answer(admit(name, from, managers), ...args) }];
+      return [name, { fn: (...args: unknown[]) => answer(admit(name, method, managers), ...args) }];
     }));
   }
 }
 
 /** The caller of the running call. Throws PERMISSION_DENIED unless `from` admits it. The port has checked its certificate. */
-function admit(method: string, from: PeerMethod["from"], managers: Managers): PeerCaller {
+function admit(method: string, { from, isGossip }: PeerMethod, managers: Managers): PeerCaller {
   const { service, node } = currentCall()!.caller;
+  const refusal = isGossip || node === undefined ? undefined : managers.refusalOf?.(node);
+  if (refusal !== undefined) throw refusal;
   const agentNode = (): string => {
     if (service === NUCLEUS && node !== undefined) return node;
     const message = `calling ${method} of a node's agent: only agents may, and ${

@@ -3,8 +3,8 @@ import type { Method } from "../../schema/mod.ts";
 
 /** One method between agents. `params`, `result`, `resultStream` and `idempotent` are on the wire. */
 export interface PeerMethod extends Pick<Method, "params" | "result" | "resultStream" | "idempotent"> {
-  /** The first version of Cell that answers the method. */
-  readonly since: CellVersion;
+  /** The first version of Cell that answers the method. @default every version that shares a cluster with this one */
+  readonly since?: CellVersion;
   /**
    * The permitted callers. "member": any process with a certificate of the cluster. "agent": only a node's agent, since an instance
    * runs code that its agent does not vouch for. "manager": only the agent of a node in this node's `managers`.
@@ -17,6 +17,8 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
    * their timeout can change.
    */
   readonly isTimeoutInSchema?: true;
+  /** Gossip needs the method, so the agent answers it even for a node that is too old for the cluster. */
+  readonly isGossip?: true;
   /** The call takes or renews a lease, so its timeout does not follow the path: other leases would lapse meanwhile. */
   readonly isLease?: true;
   /** The handler answers at once, so the duration of a call measures the round trip. */

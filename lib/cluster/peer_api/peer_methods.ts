@@ -13,7 +13,7 @@ export const TUNNEL_WINDOW_BYTES: number = 2 * MIB;
 /** The maximum size of one file of a service's encrypted variables or secrets. */
 export const SEALED_FILE_BYTES_MAX = 1 * MIB;
 /** The maximum number of processes in an answer to `outdated`. */
-export const OUTDATED_MAX = 16;
+const OUTDATED_MAX = 16;
 /**
  * The maximum number of TLS certificate records on a node. Each host name has two, plus one for each node that has
  * ordered a certificate for it.
@@ -104,7 +104,7 @@ const copyMessage = {
 export const PEER_METHODS = {
   /** Merges the caller's gossip state, and returns the parts of this node's state that the caller lacks. */
   exchange: {
-    since: "0.1.0",
+    isGossip: true,
     from: "agent",
     params: [{ name: "request", type: bytes(EXCHANGE_BYTES_MAX) }],
     result: bytes(EXCHANGE_BYTES_MAX),
@@ -113,7 +113,7 @@ export const PEER_METHODS = {
   },
   /** Confirms that this node is alive. An agent calls it when its datagrams get no answer. */
   probe: {
-    since: "0.1.0",
+    isGossip: true,
     from: "agent",
     params: [],
     result: boolean,
@@ -123,7 +123,6 @@ export const PEER_METHODS = {
   },
   /** The signed coordinates that this node knows, its own included. */
   coordinates: {
-    since: "0.1.0",
     from: "agent",
     params: [],
     result: { kind: "array", items: bytes(256), maxItems: 10_001 },
@@ -133,7 +132,6 @@ export const PEER_METHODS = {
 
   /** Whether a service is deployed here, even if no instance runs now. Throws FAILED_PRECONDITION if it is stopped. */
   has: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: boolean,
@@ -146,7 +144,6 @@ export const PEER_METHODS = {
    * files.
    */
   isUntrusted: {
-    since: "0.2.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: boolean,
@@ -154,13 +151,12 @@ export const PEER_METHODS = {
     timeoutMs: 5 * SECOND,
   },
   /** Starts an instance of a sleeping service. Returns false if the service is not deployed here. */
-  wake: { since: "0.1.0", from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
+  wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
   /**
    * Starts an instance of one API version (species) of a kept service. Returns false if this node does not have that
    * version.
    */
   wakeSpecies: {
-    since: "0.2.0",
     from: "agent",
     params: [{ name: "service", type: name }, { name: "species", type: name }],
     result: boolean,
@@ -168,7 +164,6 @@ export const PEER_METHODS = {
   },
   /** Returns the call statistics of this node's instances of a kept service, while it has old species or a canary. */
   serviceCalls: {
-    since: "0.2.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: serviceCalls,
@@ -177,7 +172,6 @@ export const PEER_METHODS = {
   },
   /** Returns, as JSON, the API schema whose fingerprint is `species`; empty if this node does not have it. */
   speciesSchema: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "species", type: name }],
     result: text(4 * MIB),
@@ -190,7 +184,6 @@ export const PEER_METHODS = {
    * issuers as PEM.
    */
   renew: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "request", type: bytes(NODE_REQUEST_BYTES_MAX) }],
     result: text(16 * KIB),
@@ -199,7 +192,7 @@ export const PEER_METHODS = {
   },
   /** Merges the caller's list of the cluster's root keys. Returns this node's list if the digests still differ. */
   roots: {
-    since: "0.1.0",
+    isGossip: true,
     from: "agent",
     params: [{ name: "message", type: roots }],
     result: roots,
@@ -207,10 +200,9 @@ export const PEER_METHODS = {
     timeoutMs: EXCHANGE_TIMEOUT_MS,
   },
   /** Makes the key that this node will hold as an authority, and returns its public half. */
-  holderKey: { since: "0.1.0", from: "manager", params: [], result: bytes(PUBLIC_KEY_BYTES), timeoutMs: 10 * SECOND },
-  /** Returns the processes of this node that are not known to support multiple root keys. */
+  holderKey: { from: "manager", params: [], result: bytes(PUBLIC_KEY_BYTES), timeoutMs: 10 * SECOND },
+  /** Always empty. Cell 0.4.0 asks for the processes that know one root key only, before its first promotion. */
   outdated: {
-    since: "0.1.0",
     from: "agent",
     params: [],
     result: { kind: "array", items: name, maxItems: OUTDATED_MAX },
@@ -220,7 +212,6 @@ export const PEER_METHODS = {
 
   /** Performs one step of the anti-entropy exchange that syncs the service scheduler's records. */
   records: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "request", type: bytes(2 * MIB) }],
     result: bytes(2 * MIB),
@@ -229,7 +220,6 @@ export const PEER_METHODS = {
   },
   /** Fetches a release's package and settings from the caller, and stores them. `settings` is empty if the release has none. */
   holdLoad: {
-    since: "0.1.0",
     from: "manager",
     params: [{ name: "service", type: name }, { name: "sha256", type: name }, { name: "settings", type: name }],
     result: { kind: "undefined" },
@@ -240,7 +230,6 @@ export const PEER_METHODS = {
   },
   /** The archive of a kept service's package. Throws NOT_FOUND if this node does not have it. */
   keptPackage: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "sha256", type: name }],
     result: bytes(1 * MIB),
@@ -248,7 +237,6 @@ export const PEER_METHODS = {
   },
   /** Like `keptPackage`, without the files that are the same in the package `base`. This node must have both. */
   keptChanges: {
-    since: "0.2.0",
     from: "agent",
     params: [{ name: "sha256", type: name }, { name: "base", type: name }],
     result: bytes(1 * MIB),
@@ -256,7 +244,6 @@ export const PEER_METHODS = {
   },
   /** The `[cell.http] error_page` of a service's newest release on this node; empty if it has none. */
   errorPage: {
-    since: "0.3.0",
     from: "agent",
     params: [{ name: "service", type: name }],
     result: bytes(ERROR_PAGE_BYTES_MAX),
@@ -264,7 +251,6 @@ export const PEER_METHODS = {
   },
   /** A blob of an image, from an offset on. Throws NOT_FOUND if this node does not have all of it. */
   imageBlob: {
-    since: "0.3.0",
     from: "agent",
     params: [{ name: "digest", type: name }, { name: "offset", type: count }],
     result: bytes(1 * MIB),
@@ -275,7 +261,6 @@ export const PEER_METHODS = {
    * the file includes a key for it.
    */
   sealedFile: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "id", type: name }],
     result: bytes(SEALED_FILE_BYTES_MAX),
@@ -288,7 +273,6 @@ export const PEER_METHODS = {
    * service.
    */
   takeoverSettings: {
-    since: "0.2.0",
     from: "manager",
     params: [{ name: "service", type: name }],
     result: bytes(SEALED_FILE_BYTES_MAX),
@@ -300,7 +284,6 @@ export const PEER_METHODS = {
    * which another command holds it, or "".
    */
   leaseApp: {
-    since: "0.2.0",
     from: "manager",
     params: [{ name: "app", type: name }, { name: "token", type: name }, { name: "isWanted", type: boolean }],
     result: name,
@@ -311,14 +294,13 @@ export const PEER_METHODS = {
   /**
    * Streams an item of the package registry, such as "packages/HASH". Throws NOT_FOUND if this node does not offer it.
    */
-  lend: { since: "0.1.0", from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
+  lend: { from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
 
   /**
    * Returns the versions of this node's TLS certificate records, to managers only. Throws NOT_FOUND unless this node
    * has a public gateway.
    */
   certificateVersions: {
-    since: "0.2.0",
     from: "agent",
     params: [],
     result: { kind: "array", items: { kind: "object", properties: recordVersion }, maxItems: CERTIFICATE_RECORDS_MAX },
@@ -327,7 +309,6 @@ export const PEER_METHODS = {
   },
   /** Merges the caller's certificate records, and returns those with the wanted keys. They contain private keys. */
   exchangeCertificates: {
-    since: "0.2.0",
     from: "manager",
     params: [
       { name: "records", type: certificateRecords },
@@ -340,7 +321,6 @@ export const PEER_METHODS = {
 
   /** Merges the caller's state of `cell notify`, and returns this node's. Both are JSON, and contain the URLs. */
   exchangeNotify: {
-    since: "0.2.0",
     from: "manager",
     params: [{ name: "json", type: text(1 * MIB) }],
     result: text(1 * MIB),
@@ -354,7 +334,6 @@ export const PEER_METHODS = {
    * the `digests` of a similar table, only the difference from it follows.
    */
   openCopyAs: {
-    since: "0.3.0",
     from: "manager",
     params: [...sessionParams, ...tableParams],
     result: piece,
@@ -362,7 +341,6 @@ export const PEER_METHODS = {
   },
   /** Like `openCopyAs`, with the data's last failovers. They show a former owner whether the caller lacks answered writes. */
   openCopyAfter: {
-    since: "0.4.0",
     from: "manager",
     params: [...sessionParams, ...tableParams, {
       name: "failovers",
@@ -373,7 +351,6 @@ export const PEER_METHODS = {
   },
   /** Returns how far this node's copy of a service's data has come, if it is complete. It may first read all files. */
   copyPoint: {
-    since: "0.3.0",
     from: "manager",
     params: [{ name: "service", type: name }],
     result: { kind: "array", items: historyPoint, maxItems: 1 },
@@ -381,7 +358,6 @@ export const PEER_METHODS = {
   },
   /** Sets all files of this node's copy aside, if they have this checksum. */
   keepCopyHistory: {
-    since: "0.3.0",
     from: "manager",
     params: [{ name: "service", type: name }, { name: "checksum", type: name }],
     result: { kind: "undefined" },
@@ -394,7 +370,6 @@ export const PEER_METHODS = {
    * `base` must be the checksum of the session's previous batch, or empty in the first.
    */
   sendPiece: {
-    since: "0.3.0",
     from: "manager",
     params: [
       { name: "service", type: name },
@@ -410,7 +385,6 @@ export const PEER_METHODS = {
 
   /** A query about events. `lib/events` defines the encoding, and answers queries about dead letters to managers only. */
   askEvents: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "question", type: text(32) }, { name: "argument", type: eventBytes }],
     result: eventBytes,
@@ -418,7 +392,6 @@ export const PEER_METHODS = {
   },
   /** Delivers a stream of events to the instances of this node, and returns the outcome of each. */
   eventLine: {
-    since: "0.1.0",
     from: "agent",
     params: [{ name: "requests", type: eventBytes, stream: true }],
     result: eventBytes,
@@ -427,7 +400,6 @@ export const PEER_METHODS = {
 
   /** Forwards bytes between the caller and an instance or the agent of this node. The two ends encrypt them. */
   relay: {
-    since: "0.1.0",
     from: "member",
     params: [{ name: "instance", type: name }, pipe],
     result: piece,
@@ -435,7 +407,6 @@ export const PEER_METHODS = {
   },
   /** Forwards a `relay` call to a node that has a reverse tunnel to this one. */
   pass: {
-    since: "0.1.0",
     from: "member",
     params: [{ name: "node", type: name }, { name: "instance", type: name }, pipe],
     result: piece,
@@ -443,7 +414,6 @@ export const PEER_METHODS = {
   },
   /** Whether the caller is evidently behind NAT. */
   isBehindRouter: {
-    since: "0.1.0",
     from: "agent",
     params: [],
     result: boolean,
@@ -452,7 +422,6 @@ export const PEER_METHODS = {
   },
   /** Whether a new connection from this node gets to the caller, which listens at `addresses` and `port`. */
   reachBack: {
-    since: "0.3.0",
     from: "agent",
     params: [{ name: "addresses", type: { kind: "array", items: name, maxItems: 8 } }, { name: "port", type: count }],
     result: boolean,
@@ -460,7 +429,6 @@ export const PEER_METHODS = {
   },
   /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
   tether: {
-    since: "0.1.0",
     from: "agent",
     params: [pipe],
     result: piece,
@@ -469,7 +437,6 @@ export const PEER_METHODS = {
   },
   /** Carries the bytes of the caller's reverse tunnel for a while, on another connection. */
   bypass: {
-    since: "0.3.0",
     from: "agent",
     params: [pipe],
     result: piece,
@@ -481,7 +448,6 @@ export const PEER_METHODS = {
    * start no more calls.
    */
   dismissCallers: {
-    since: "0.2.0",
     from: "agent",
     params: [],
     result: boolean,
@@ -489,5 +455,5 @@ export const PEER_METHODS = {
     timeoutMs: 2 * SECOND,
   },
   /** Connects a command on the calling node to this agent's methods, as for `--on`. */
-  agent: { since: "0.1.0", from: "manager", params: [pipe], result: piece, resultStream: true },
+  agent: { from: "manager", params: [pipe], result: piece, resultStream: true },
 } as const satisfies Record<string, PeerMethod>;

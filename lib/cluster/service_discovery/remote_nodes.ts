@@ -1,8 +1,8 @@
-import { notStartedError, sum } from "../../base/mod.ts";
+import { type CellError, isOlderNode, notStartedError, olderNodesText, sum } from "../../base/mod.ts";
 import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
-import type { PeerApi } from "../peer_api/mod.ts";
+import { type PeerApi, peerClient } from "../peer_api/mod.ts";
 import { type PeerPool, rankRelays, RELAYS_PER_NODE } from "../connections/mod.ts";
 import { catalogInstance } from "./instance_from_catalog.ts";
 import { memberSummary } from "./member_summary.ts";
@@ -108,12 +108,20 @@ export class RemoteNodes {
    */
   agentOf(node: string, isBulk = false): PeerApi {
     const member = this.gossip().member(node);
+    const refusal = this.refusalOf(node);
+    if (refusal !== undefined) return peerClient(node, () => Promise.reject(refusal));
     if (member !== undefined) return this.peers.of(targetOf(member.record), isBulk, member.record.name);
     const missing = this.missing(new Set()).find(({ id }) => id === node);
     const why = missing === undefined
       ? `${shortId(node)}: it is no member of the cluster`
       : `${missing.name}: it has not been seen since this agent started`;
     throw notStartedError("UNAVAILABLE", `reaching node ${why}`);
+  }
+
+  /** Returns the error of every call to or from a member that is too old. To its callers it looks like a partition. */
+  refusalOf(node: string): CellError | undefined {
+    const record = this.gossip().member(node)?.record;
+    return record && isOlderNode(record) ? notStartedError("UNAVAILABLE", olderNodesText([record])!) : undefined;
   }
 
   #idsIn(...states: ClusterMember["state"][]): string[] {

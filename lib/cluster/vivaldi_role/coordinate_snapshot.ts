@@ -113,13 +113,12 @@ export class CoordinateSnapshot {
     });
   }
 
-  #whyNone({ state, isSelf }: Member): string {
+  #whyNone({ state }: Member): string {
     if (state === "failed" || state === "left") return `it has ${state}`;
     if (!this.members.some((other) => !other.isSelf && other.state === "alive")) {
       return "coordinates need a second live node. cell token create lets one join.";
     }
-    const older = isSelf ? "the other nodes run" : "it runs";
-    return `a node needs some seconds to find one. If none comes, ${older} an older version of cell.`;
+    return "a node needs some seconds to find one.";
   }
 }
 

@@ -73,7 +73,7 @@ test("get and distance are of this node unless another is named", async () => {
 });
 
 test("a node without a coordinate is answered with the reason", async () => {
-  expect((await rejection(service().distance("older"))).message).toContain("it runs an older version of cell");
+  expect((await rejection(service().distance("older"))).message).toContain("needs some seconds");
   expect((await rejection(routed({ source_node: "older" }))).message).toContain("node older has no coordinate");
   expect((await rejection(service(["home"]).get())).message).toContain("coordinates need a second live node");
   expect((await rejection(service().get("tokio"))).message).toContain("tokyo");

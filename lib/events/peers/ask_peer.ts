@@ -3,8 +3,7 @@ import type { EventTransport } from "../../cluster/mod.ts";
 import { QUESTIONS, type Questions } from "./message_codecs.ts";
 
 /**
- * Sends a best-effort request to another node. Returns undefined if the node is unreachable, times out, runs too old a
- * version, or refuses.
+ * Sends a best-effort request to another node. Returns undefined if the node is unreachable, times out, or refuses.
  */
 export async function askPeer<Name extends keyof Questions>(
   link: EventTransport,

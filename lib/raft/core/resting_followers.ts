@@ -9,8 +9,7 @@ import type { RaftPeers } from "./raft_peers.ts";
  * answers first. They get a heartbeat of `REST_ROUND` every `restMs`, and extend their election timeout by that time.
  *
  * Every quorum that could elect a new leader includes a follower that does not rest, so a failed leader is noticed as
- * soon as without rest. A write or a missing answer wakes all followers. Members of release 0.2.0 do not answer
- * `REST_ROUND`, so they get the next round again.
+ * soon as without rest. A write or a missing answer wakes all followers.
  *
  * The other followers learn of the answers through `STAY_AWAKE`, so that their drivers need not poll the resting ones.
  */

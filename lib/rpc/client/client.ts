@@ -340,7 +340,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   }
 
   extend({ id }: PendingCall, extraMs: number): void {
-    // Ignore a refusal to extend the deadline, as from an older or draining server. The call then fails at its original
+    // Ignore a refusal to extend the deadline, as from a draining server. The call then fails at its original
     // deadline.
     this.reflect("extend", Reflection.extend, [id, extraMs === Infinity ? null : Math.ceil(extraMs)]).catch(ignore);
   }

@@ -298,12 +298,7 @@ export interface ClusterApi {
    */
   removeMember(node: string): Promise<Member>; // @remote @idempotent
 
-  /** Streams credentials to a local process: at once, before they expire, and after a node was removed. */
-  credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
-  /**
-   * Like `credentials`, for a process that can trust several root certificates (`IssuedCredentials.roots`). No node can
-   * be promoted to an authority while processes still use `credentials`.
-   */
+  /** Streams credentials to a local process: at once, before they expire, and when the roots or removed nodes change. */
   credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
   /** Lists a local instance in the catalog for as long as this call lasts. Yields once it is listed. */
   advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void>; // @process

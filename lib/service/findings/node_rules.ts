@@ -97,6 +97,12 @@ export const NODE_RULES = {
     advice:
       "Save the files with `cell exec SERVICE -- tar -cC FOLDER . >saved.tar`. Then add the folder to `[cell] volumes`, deploy with `--yes`, and bring the files back with `cell exec SERVICE -- tar -xC FOLDER <saved.tar`.",
   },
+  "node-outdated": {
+    severity: "problem",
+    fails: "node",
+    meaning: "Another node runs a version of Cell that is too old to share a cluster with this one.",
+    advice: "Stop all nodes, replace their binaries, and start them.",
+  },
   "network-off": {
     severity: "problem",
     fails: "node",

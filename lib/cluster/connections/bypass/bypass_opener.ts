@@ -40,8 +40,7 @@ export class BypassOpener {
     this.#opensFromMs = Infinity;
     const error = await dialing.then((link) => this.#bypassOver(link), toCellError);
     this.#opensFromMs = performance.now() + backoffMs(++this.#failures, PAUSE_MS_MIN, PAUSE_MS_MAX);
-    // An older agent has no `bypass` method.
-    if (error === undefined || toCellError(error).code === "NOT_FOUND") return;
+    if (error === undefined) return;
     this.log(`a large transfer continues without its own connection to the relay: ${toCellError(error).message}`);
   }
 

@@ -39,7 +39,7 @@ export interface NodeFacts {
   readonly isAuthority: boolean;
   /** Whether the node is behind NAT, so that other members relay connections to it. @default false */
   readonly isBehindRouter?: boolean;
-  /** Whether the node's agent supports multiple root keys, and so several authorities. @default false */
+  /** Every agent sets this, because Cell 0.4.0 promotes no authority beside a node without it. @default false */
   readonly knowsRoots?: boolean;
 }
 
