@@ -21,7 +21,7 @@ SOURCES += CHANGELOG.md $(filter-out docs/README.md docs/internals/%,$(wildcard 
 # The binary names its commit, and git appends to this log whenever HEAD moves.
 SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 
-.PHONY: demo test test-long test-all test-ci test-released test-costs build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures near-figure dashboard-picture bytecode-order
+.PHONY: demo test test-long test-all test-ci test-costs build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures near-figure dashboard-picture bytecode-order
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -42,10 +42,6 @@ test-all: build
 # The stories that CI runs for this commit. LIST=1 only names them.
 test-ci: build
 	@$(BUN) scripts/test.ts ci $(TESTS)
-
-# The newest release's own tests of the binary, or those of RELEASE=commit, against today's binary.
-test-released: build
-	@$(BUN) scripts/test.ts released $(TESTS)
 
 # Rewrites test/suite/costs.tsv from the latest runs in this clone.
 test-costs: node_modules/.installed

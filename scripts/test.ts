@@ -7,9 +7,8 @@
  *     bun scripts/test.ts long [PATH...]        these with the further seeds of the simulations, and every `*.story.ts`
  *     bun scripts/test.ts ci [PATH...]          the stories that CI selects for this commit
  *     bun scripts/test.ts soak [PATH...]        every test and story that has a long form; CELL_SOAK sets its depth
- *     bun scripts/test.ts released [PATH...]    a released commit's own tests of the binary, against today's binary
  *
- * A path is a folder or a file. docs/internals/testing.md explains the variables ONLY, LIST, MINUTES, JOURNAL and RELEASE.
+ * A path is a folder or a file. docs/internals/testing.md explains the variables ONLY, LIST, MINUTES and JOURNAL.
  */
 import { join, relative, resolve } from "node:path";
 import { counted, MINUTE, SECOND } from "../lib/base/mod.ts";
@@ -22,12 +21,11 @@ import { runJobs } from "./test_runner/job_queue.ts";
 import { installersOfAll, type Job, jobsOf, type Target, TARGETS } from "./test_runner/jobs.ts";
 import { Journal } from "./test_runner/journal.ts";
 import { recentChanges } from "./test_runner/recent_changes.ts";
-import { checkOutRelease, type Release, releaseNamed, withoutDifferences } from "./test_runner/released_tests.ts";
 import { type Attempt, runJob } from "./test_runner/run_job.ts";
 import { installSystemPackages } from "./test_runner/system_packages.ts";
 import { jobsToRepeat, jobsToStart, verdictOf } from "./test_runner/verdict.ts";
 
-const { CELL_SEED, CELL_SEEDS, CELL_SOAK, CI, JOURNAL, LIST, MINUTES, ONLY, RELEASE } = process.env;
+const { CELL_SEED, CELL_SEEDS, CELL_SOAK, CI, JOURNAL, LIST, MINUTES, ONLY } = process.env;
 
 /** An installer that takes longer has a stalled download. */
 const INSTALL_MS_MAX = 20 * MINUTE;
@@ -38,18 +36,16 @@ async function main([word, ...given]: string[]): Promise<boolean> {
   if (MINUTES && !(Number(MINUTES) > 0)) throw new Error(`MINUTES has to be a number above 0, not "${MINUTES}"`);
   process.chdir(ROOT);
   const paths = given.map((path) => relative(".", path) || ".");
-  const release = target === "released" ? releaseNamed(RELEASE) : undefined;
 
   const isPinned = !LIST && (MINUTES || JOURNAL || (target === "soak" && paths.length === 0));
   using journal = isPinned ? enterPinnedCommit(target, paths) : undefined;
-  if (release !== undefined) process.chdir(await checkOutRelease(release));
   const jobs = target === "ci" ? jobsOfCi(paths) : jobsOf(target, paths);
   if (LIST) {
     for (const job of jobs) console.log(job.name);
     return true;
   }
 
-  const verdict = verdictOf(jobs, await runAll(jobs, journal, release));
+  const verdict = verdictOf(jobs, await runAll(jobs, journal));
   if (verdict.remaining === 0) journal?.finish();
   console.log(`\nThe run took ${(performance.now() / SECOND).toFixed(0)} s.\n${verdict.text}`);
   return verdict.isPassed;
@@ -58,14 +54,14 @@ async function main([word, ...given]: string[]): Promise<boolean> {
 /** Opens the journal of this run, and makes a checkout of the journal's commit the working directory. */
 function enterPinnedCommit(target: Target, paths: string[]): Journal {
   const head = git("rev-parse", "HEAD");
-  const selection = JSON.stringify({ target, paths, ONLY, RELEASE, CELL_SOAK, CELL_SEED, CELL_SEEDS });
+  const selection = JSON.stringify({ target, paths, ONLY, CELL_SOAK, CELL_SEED, CELL_SEEDS });
   const journal = new Journal(resolve(JOURNAL || join(RUNS_FOLDER, `${target}.jsonl`)), head, selection);
   console.log(
     `commit ${journal.commit.slice(0, 8)}, with ${counted(journal.attempts.length, "result")} in ${journal.path}`,
   );
   if (journal.commit !== head) console.log("That commit is not HEAD. To start anew on HEAD, delete the journal.");
   else if (git("status", "--porcelain") !== "") console.log("Changes that are not committed are left out.");
-  process.chdir(checkOut(journal.commit, `${target}-${Bun.hash.crc32(journal.path)}`, "dist/cell"));
+  process.chdir(checkOut(journal.commit, `${target}-${Bun.hash.crc32(journal.path)}`));
   return journal;
 }
 
@@ -82,7 +78,7 @@ function jobsOfCi(paths: string[]): Job[] {
 }
 
 /** Runs the jobs that the journal lacks, and then repeats failed stories. Returns all attempts, the journal's included. */
-async function runAll(jobs: Job[], journal: Journal | undefined, release: Release | undefined): Promise<Attempt[]> {
+async function runAll(jobs: Job[], journal: Journal | undefined): Promise<Attempt[]> {
   const attempts = [...journal?.attempts ?? []];
   await removeAbandonedJobs();
   installTools([...jobsToStart(jobs, attempts), ...jobsToRepeat(jobs, attempts)]);
@@ -98,13 +94,12 @@ async function runAll(jobs: Job[], journal: Journal | undefined, release: Releas
 
   async function run(job: Job): Promise<void> {
     isFirst = false;
-    const result = await runJob(job, { signal, showsOutput: jobs.length === 1 && release === undefined });
-    if (signal.aborted) return console.log(`INTERRUPTED ${job.name}\n${result.output}`);
-    const attempt = release === undefined ? result : withoutDifferences(result, release.differences);
+    const attempt = await runJob(job, { signal, showsOutput: jobs.length === 1 });
+    if (signal.aborted) return console.log(`INTERRUPTED ${job.name}\n${attempt.output}`);
     attempts.push(attempt);
     journal?.append(attempt);
     const isPassed = attempt.failures.length === 0;
-    if (isPassed && !ONLY && release === undefined) recordCost(job.name, attempt.cost);
+    if (isPassed && !ONLY) recordCost(job.name, attempt.cost);
     const progress = `[${jobs.length - jobsToStart(jobs, attempts).length}/${jobs.length}]`;
     const seconds = (attempt.cost.wallMs / SECOND).toFixed(0);
     console.log(`${progress} ${isPassed ? "ok  " : "FAIL"} ${job.name} (${attempt.passed} passed, ${seconds} s)`);

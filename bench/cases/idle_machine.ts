@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KIB, MIB, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { processesOf, until } from "../../test/harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../test/release/previous/released_binary.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../../test/release/fixtures/released_binary.ts";
 import { AgentHome, type Case, type CaseContext, compare, freePort, type Measurement } from "../harness/mod.ts";
 
 const SETTLE_MS = 1 * MINUTE;

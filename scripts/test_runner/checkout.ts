@@ -18,8 +18,8 @@ export function git(...args: string[]): string {
   return execFileSync("git", args, { encoding: "utf8", stdio: "pipe", maxBuffer: Infinity }).trim();
 }
 
-/** Returns the path of a checkout of `commit` in which make has built `goal`. It replaces another commit of this name. */
-export function checkOut(commit: string, name: string, goal: string): string {
+/** Returns the path of a checkout of `commit` in which make has built the binary. It replaces another commit of this name. */
+export function checkOut(commit: string, name: string): string {
   const folder = join(RUNS_FOLDER, name);
   const stamp = join(folder, "dist", `${commit}.ready`);
   if (existsSync(stamp)) return folder;
@@ -27,7 +27,7 @@ export function checkOut(commit: string, name: string, goal: string): string {
   rmSync(folder, { recursive: true, force: true });
   git("clone", "--shared", "--no-checkout", ROOT, folder);
   git("-C", folder, "checkout", "--detach", commit);
-  execFileSync("make", [goal], { cwd: folder, stdio: "pipe", env: { ...process.env, MAKEFLAGS: "" } });
+  execFileSync("make", ["dist/cell"], { cwd: folder, stdio: "pipe", env: { ...process.env, MAKEFLAGS: "" } });
   for (const cache of CACHES) {
     for (const path of [join(ROOT, cache), dirname(join(folder, cache))]) mkdirSync(path, { recursive: true });
     rmSync(join(folder, cache), { recursive: true, force: true });

@@ -1,15 +1,14 @@
 /** Divides a target into jobs. A job is one process: a check, the short tests of a folder, a story, or one seed of a story. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { NEVER_REPEATED } from "../../test/suite/never_repeated.ts";
-import { ROOT } from "./checkout.ts";
 import { type Cost, costOf } from "./costs.ts";
 import { installersOf, isStory, isWithin, testsIn } from "./find_tests.ts";
 import { CHECKS } from "./static_checks.ts";
 
 /** The kinds of runs, as `scripts/test.ts` describes them. */
-export const TARGETS = ["check", "short", "long", "ci", "soak", "released"] as const;
+export const TARGETS = ["check", "short", "long", "ci", "soak"] as const;
 export type Target = typeof TARGETS[number];
 
 /** One process of a run. */
@@ -48,7 +47,6 @@ export function jobsOf(target: Target, paths: readonly string[]): Job[] {
   if (target === "soak") return files.flatMap(soakJobs);
   const isLong = (file: string): boolean => isStory(file) || (target !== "short" && HAS_LONG_FORM.test(sourceOf(file)));
   if (target === "ci") return files.filter((file) => isLong(file) && !/@not in CI\b/.test(sourceOf(file))).map(longJob);
-  if (target === "released") return files.map(longJob);
   const groups = Map.groupBy(files.filter((file) => !isLong(file)), (file) => groupOf(file, paths));
   return [
     ...paths.length === 0 && !process.env["ONLY"] ? checks : [],
@@ -65,16 +63,10 @@ export function installersOfAll(jobs: readonly Job[]): Record<string, number> {
 function filesOf(target: Target, path: string): string[] {
   const files = testsIn(path).filter((file) => {
     if (target === "soak") return HAS_SOAK_FORM.test(sourceOf(file));
-    if (target === "released") return runsBinary(file);
     return target !== "short" || !isStory(file) || file === path;
   });
   if (files.length > 0) return files;
   throw new Error(`${path}: no tests for this target; docs/internals/testing.md says which target runs which files`);
-}
-
-function runsBinary(file: string): boolean {
-  if (isWithin(file, ["cmd"])) return /\/test\/harness\/|\/testing\//.test(sourceOf(file));
-  return isWithin(file, ["test"]) && !isWithin(file, ["test/architecture", "test/suite"]);
 }
 
 /** Short tests share a process with the others of their module, such as lib/store, or of the part of it in `paths`. */
@@ -84,8 +76,7 @@ function groupOf(file: string, paths: readonly string[]): string {
 }
 
 function longJob(file: string): Job {
-  // A released commit may be older than the tags, so today's file decides.
-  const tags = sourceOf(existsSync(join(ROOT, file)) ? join(ROOT, file) : file);
+  const tags = sourceOf(file);
   return {
     name: file,
     files: [file],

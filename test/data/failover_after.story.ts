@@ -7,9 +7,9 @@ import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { BINARY, ClusterNode, HomeStage, until, untilAnswered, whyNoHomeStage } from "../harness/mod.ts";
-import { deployStock, untilInSync } from "../release/previous/stock_service_fixture.ts";
-import { makeLeader, untilVoting } from "../release/previous/store_member_controls.ts";
-import { install } from "../release/previous/upgrade_methods.ts";
+import { deployStock, untilInSync } from "../release/fixtures/stock_service_fixture.ts";
+import { makeLeader, untilVoting } from "../release/fixtures/store_member_controls.ts";
+import { install } from "../release/fixtures/upgrade_methods.ts";
 import { otherBuild, runs } from "../upgrade/binaries.ts";
 import { deployOrders, settledOwner, workerPid } from "./fixtures/short_lease_stage.ts";
 

@@ -1,5 +1,4 @@
 /** The disk of one service's folder stops answering, as a lost NAS does. */
-import { $ } from "bun";
 import { expect, test } from "bun:test";
 import { closeSync, mkdirSync, openSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +6,7 @@ import { MINUTE, succeeds } from "../../lib/base/mod.ts";
 import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import type { Finding, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until, untilAnswered, whyNoHomeStage } from "../harness/mod.ts";
-import { untilVoting } from "../release/previous/store_member_controls.ts";
+import { untilVoting } from "../release/fixtures/store_member_controls.ts";
 
 const FILES = `import { readdirSync, writeFileSync } from "node:fs";
 export function put(name: string): void { writeFileSync(name, name); }

@@ -6,7 +6,7 @@ import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
-import { untilVoting } from "../release/previous/store_member_controls.ts";
+import { untilVoting } from "../release/fixtures/store_member_controls.ts";
 
 const NOTES = `import { readdirSync, writeFileSync } from "node:fs";
 export function add(name: string): string[] { writeFileSync(name, ""); return readdirSync("."); }`;

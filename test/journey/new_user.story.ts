@@ -14,7 +14,7 @@ import { BINARY, lacksSsh, until } from "../harness/mod.ts";
 import { lacksPublicStage } from "../https/fixtures/public_stage.ts";
 import { startRegistry } from "../images/kit/mod.ts";
 import { lacksImages } from "../import/add/images.ts";
-import { NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
+import { NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
 import { Client } from "../year/client.ts";
 import { PATIENCE_MS, YearStage } from "../year/year_stage.ts";
 import { addSetting, importAlbum, importShop, KeySite, PHOTOS, writeNotes, writeSensor } from "./sites.ts";

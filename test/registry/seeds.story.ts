@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { authorPath, parseHistory, vouchedHostsOf } from "../../lib/registry/core/mod.ts";
 import { testKey } from "../../lib/registry/core/testing/test_author.ts";
 import { type ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.ts";
-import { RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
+import { RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
 import { type Published, writeService } from "./publish_service_fixture.ts";
 
 const HOST = testKey("host").publicKey;
@@ -76,7 +76,7 @@ describe.skipIf(whyNoLan() !== undefined)("seeds on a LAN, with no address and n
   });
 });
 
-test.skipIf(whyNoReleasedBinary() !== undefined)("released versions install from a history with vouches", async () => {
+test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)("released versions install from a history with vouches", async () => {
   await using machines = TestCluster.ofHomes(
     Object.fromEntries(["alice", ...WITH_REGISTRY].map((name) => [`at-${name}`, {}])),
   );
@@ -95,19 +95,12 @@ test.skipIf(whyNoReleasedBinary() !== undefined)("released versions install from
   await alice.ok(["registry", "vouch", "exchange", HOST, "--for", "0"]);
   expect(await hostsAt(alice, authority)).toHaveLength(1);
   for (const [index, node] of others.entries()) {
-    node.command = [await releasedBinary(WITH_REGISTRY[index])];
+    node.command = [await releasedBinary(WITH_REGISTRY[index]!)];
     await node.up();
     await node.ok(["registry", "trust", "alice", authority, "--mirror", mirror]);
     await node.ok(["registry", "install", "exchange"]);
     expect(await node.call<number>("exchange", "price")).toBe(43);
   }
-});
-
-test.skipIf(whyNoReleasedBinary() !== undefined)("a released agent is refused --lan by name", async () => {
-  await using machines = TestCluster.ofHomes({ old: {} });
-  const node = machines.node("old");
-  await node.ok(["up"], { command: [await releasedBinary("86dc0e4e")] });
-  expect((await node.cell(["deploy", "dht", "--lan"])).stderr).toContain("old runs a cell that is too old for --lan");
 });
 
 test("two signers publish an open release in one round, and vouch with a proposal", async () => {

@@ -1,4 +1,4 @@
 /** Builds the released binary that `upgrading.story.ts` runs, which only a soak does. */
-import { buildReleasedBinaries } from "../release/previous/released_binary.ts";
+import { buildReleasedBinaries, NEWEST_RELEASE } from "../release/fixtures/released_binary.ts";
 
-if (Number(process.env["CELL_SOAK"]) > 0) await buildReleasedBinaries("fdf4ef19");
+if (Number(process.env["CELL_SOAK"]) > 0) await buildReleasedBinaries(NEWEST_RELEASE);

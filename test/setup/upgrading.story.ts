@@ -1,5 +1,5 @@
 /**
- * A node that was installed by the manual of fdf4ef19. Each test goes on from the state that the one before has left.
+ * A node that was installed by hand, with the unit of an early manual. Each test goes on from the state that the one before has left.
  * Beside other tests, the emulated machine is too slow for the time limits of an upgrade.
  *
  * @exclusive
@@ -9,7 +9,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { UNIT_FILE } from "../../cmd/remote/setup_layout.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
+import { NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
 import { otherBuild } from "../upgrade/binaries.ts";
 import { DebianGuest, lacksGuest } from "./fixtures/debian_guest.ts";
 
@@ -19,7 +19,7 @@ const RUNS_NO_OLD_BINARY = "! ls -l /proc/[0-9]*/exe | grep deleted";
 
 setDefaultTimeout(SOAK_LIMIT_MS);
 
-describe.skipIf(!IS_SOAK || lacksGuest() || whyNoReleasedBinary("fdf4ef19") !== undefined)("under systemd", () => {
+describe.skipIf(!IS_SOAK || lacksGuest() || whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)("under systemd", () => {
   let vps: DebianGuest;
   beforeAll(async () => void (vps = await DebianGuest.boot()));
   afterAll(async () => {
@@ -27,10 +27,10 @@ describe.skipIf(!IS_SOAK || lacksGuest() || whyNoReleasedBinary("fdf4ef19") !== 
     await guest.shell("journalctl -u cell-nucleus -n 120");
   });
 
-  test("cell upgrade brings fdf4ef19 and its service to this build", async () => {
+  test("cell upgrade brings the newest release and its service to this build", async () => {
     const [, unit] = /```ini\n(.*?)```/s.exec(await Bun.$`git show fdf4ef19:docs/operations.md`.text())!;
     await vps.shell(`cat > ${UNIT_FILE}`, vps.laptop.write("unit", unit!));
-    await vps.shell("install /dev/stdin /usr/local/bin/cell", await releasedBinary("fdf4ef19"));
+    await vps.shell("install /dev/stdin /usr/local/bin/cell", await releasedBinary(NEWEST_RELEASE));
     await vps.shell("useradd --system --home-dir /var/lib/cell cell; systemctl enable --now cell-nucleus");
     await vps.until(`${AS_CELL} call nucleus status`);
     await vps.shell(

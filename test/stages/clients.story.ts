@@ -6,7 +6,7 @@ import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { stageVariables } from "../../lib/host/home/mod.ts";
 import type { InstanceSandbox } from "../../lib/service/agent_api/mod.ts";
 import { ClusterNode } from "../harness/mod.ts";
-import { CLIENT_PROGRAMS, HELLO, PRINTED } from "../release/previous/client_programs.ts";
+import { CLIENT_PROGRAMS, HELLO, PRINTED } from "../release/fixtures/client_programs.ts";
 
 setDefaultTimeout(4 * MINUTE);
 

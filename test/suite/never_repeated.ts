@@ -28,7 +28,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/images/kept_files",
   "test/recipes",
   "test/release/newest",
-  "test/release/previous",
+  "test/release/older",
   "test/setup/upgrading",
   "test/shop/domain",
   "test/stability",

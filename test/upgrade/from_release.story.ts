@@ -3,14 +3,14 @@ import { existsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { BINARY, ClusterNode, CommandMachine, lacksSsh, SshServer, until } from "../harness/mod.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
-import { install } from "../release/previous/upgrade_methods.ts";
+import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
+import { install } from "../release/fixtures/upgrade_methods.ts";
 import { fakeBuild, runs } from "./binaries.ts";
 
-test.skipIf(process.platform !== "linux" || lacksSsh() || whyNoReleasedBinary("fdf4ef19") !== undefined)(
-  "fdf4ef19 is put back after an agent that ruins its state and ends, and is upgraded over ssh",
+test.skipIf(process.platform !== "linux" || lacksSsh() || whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
+  "the newest release is put back after an agent that ruins its state and ends, and is upgraded with --remote",
   async () => {
-    const old = await releasedBinary("fdf4ef19");
+    const old = await releasedBinary(NEWEST_RELEASE);
     await using vps = new ClusterNode("vps");
     await using laptop = new CommandMachine();
     install(vps, old);
@@ -46,10 +46,10 @@ export const take = method({ on: "found" }, (): void => {
   writeFileSync("taken", "");
 });`;
 
-test.skipIf(process.platform !== "linux" || whyNoReleasedBinary("fdf4ef19") !== undefined)(
-  "fdf4ef19 still has its events, store and kept services when it is put back after this build's agent, and an undone change is named",
+test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
+  "the newest release still has its events, store and kept services when it is put back after this build's agent, and an undone change is named",
   async () => {
-    const old = await releasedBinary("fdf4ef19");
+    const old = await releasedBinary(NEWEST_RELEASE);
     await using vps = new ClusterNode("vps");
     const file = (name: string): string => join(vps.home, "data/mail", name);
     install(vps, old);

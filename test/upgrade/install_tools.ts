@@ -1,4 +1,4 @@
 /** Builds the released binary that stories in this folder run. */
-import { buildReleasedBinaries } from "../release/previous/released_binary.ts";
+import { buildReleasedBinaries, NEWEST_RELEASE } from "../release/fixtures/released_binary.ts";
 
-await buildReleasedBinaries("fdf4ef19");
+await buildReleasedBinaries(NEWEST_RELEASE);

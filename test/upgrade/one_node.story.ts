@@ -5,7 +5,7 @@ import { MINUTE } from "../../lib/base/mod.ts";
 import { inSoak } from "../../lib/base/testing/mod.ts";
 import type { InstanceStatus, OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { BINARY, ClusterNode, until } from "../harness/mod.ts";
-import { install } from "../release/previous/upgrade_methods.ts";
+import { install } from "../release/fixtures/upgrade_methods.ts";
 import { failingUnder, otherBuild, runs } from "./binaries.ts";
 
 const onLinux = test.skipIf(process.platform !== "linux");

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { inSoak } from "../../lib/base/testing/mod.ts";
 import { BINARY, ClusterNode, CommandMachine, lacksSsh, SshServer, until } from "../harness/mod.ts";
-import { install } from "../release/previous/upgrade_methods.ts";
+import { install } from "../release/fixtures/upgrade_methods.ts";
 import { failingUnder, fakeBuild, otherBuild, runs } from "./binaries.ts";
 
 describe.skipIf(process.platform !== "linux" || lacksSsh())("cell upgrade", () => {

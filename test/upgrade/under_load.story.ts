@@ -6,7 +6,7 @@ import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { makeCertificate } from "../gateway/public/public_setup.ts";
 import { BINARY, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
-import { install, untilHealthy } from "../release/previous/upgrade_methods.ts";
+import { install, untilHealthy } from "../release/fixtures/upgrade_methods.ts";
 import { failingUnder, otherBuild, runs } from "./binaries.ts";
 
 const PING = `export const ping = (): string => "pong";`;

@@ -2,7 +2,7 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../lib/base/mod.ts";
 import { until } from "../harness/mod.ts";
-import { NEWEST_RELEASE, releasedBinary } from "../release/previous/released_binary.ts";
+import { NEWEST_RELEASE, releasedBinary } from "../release/fixtures/released_binary.ts";
 import { PACKAGES_FOLDER } from "../shop/shop_copy.ts";
 import type { Application, Site } from "./application.ts";
 import { Client, type Visit } from "./client.ts";

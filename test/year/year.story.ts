@@ -17,7 +17,7 @@ import { IS_SOAK, lacksTools } from "../../lib/base/testing/mod.ts";
 import { lacksSsh } from "../harness/mod.ts";
 import { lacksPublicStage } from "../https/fixtures/public_stage.ts";
 import { lacksDebianImages } from "../images/kit/mod.ts";
-import { NEWEST_RELEASE, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
+import { NEWEST_RELEASE, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
 import { calendar } from "./calendar.ts";
 import { lacksExamples } from "./examples.ts";
 import { saveLogs, unexplainedWarnings } from "./log_warnings.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { DAY, MINUTE, SECOND } from "../../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../../../test/cluster/fleet/hello_fixture.ts";
 import { HomeStage, until, whyNoHomeStage } from "../../../test/harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../../test/release/previous/released_binary.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../../../test/release/fixtures/released_binary.ts";
 import { type Case, runTool } from "../../harness/mod.ts";
 import { buildShop } from "../shop/mod.ts";
 import { interfaceBytes } from "./interface_bytes.ts";

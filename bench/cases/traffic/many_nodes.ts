@@ -1,6 +1,6 @@
 import { SECOND, sum } from "../../../lib/base/mod.ts";
 import { Lan, startLanCluster, whyNoLan } from "../../../test/harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../../test/release/previous/released_binary.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../../../test/release/fixtures/released_binary.ts";
 import { type Case, type CaseContext, compare, takeTurns } from "../../harness/mod.ts";
 import { interfaceBytes } from "./interface_bytes.ts";
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { GIB, MIB, SECOND } from "../../../lib/base/mod.ts";
 import { ADDRESSES, type HomeStage, lacksSsh, SshServer, until } from "../../../test/harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../../test/release/previous/released_binary.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../../../test/release/fixtures/released_binary.ts";
 import { type Case, type CaseContext, compare, takeTurns } from "../../harness/mod.ts";
 import { readOwnCosts, withDescendants } from "../read_process_costs.ts";
 import { APP_PATH } from "./fronts.ts";

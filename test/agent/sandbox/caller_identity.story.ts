@@ -3,11 +3,9 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { isAlive } from "../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import { deployProbe } from "./deploy_probe.ts";
 import { lacksLevel } from "./skip_unsupported_levels.ts";
 
-// The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);
 
 const OWN = "[cell.capsid]\n";
@@ -127,17 +125,6 @@ describe.skipIf(lacksLevel("bubblewrap"))("services in pid namespaces of their o
     const policy = JSON.stringify([{ cell_name: "vault", max_instances: 3, target_cpu: 90 }]);
     expect(await other.call<string>("visitor", "call", "autoscaler", "registerPolicy", policy))
       .toContain('"max_instances":3');
-  });
-
-  test.skipIf(whyNoReleasedBinary() !== undefined)("call services of 5e40779, and are called by them", async () => {
-    const command = [await releasedBinary()];
-    await node.start(["run", node.write("older.ts", FAR)], { command }).serving();
-    expect(await call("clerk", "callInMemory", "older", "caller")).toBe("clerk");
-    // It cannot send its descriptor, so its connection stays on the socket.
-    const many = await node.cell(["bench", "clerk", "ping", "-c", "1", "-d", "0.2s"], { command });
-    expect([many.exit, many.stdout]).toEqual([0, expect.stringMatching(/ 0$/m)]);
-    const insisting = await node.cell(["call", "clerk", "ping"], { command, env: { CELL_TRANSPORT: "shm" } });
-    expect(insisting.stderr).toContain("update the client, or use the Unix socket");
   });
 
   test("let nobody past an access list while the agent is frozen or dead", async () => {

@@ -1,14 +1,12 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { copyFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { KeptService, KeyHolder } from "../../../lib/service/agent_api/mod.ts";
 import { issuerOf, loadIdentity } from "../../../lib/net/identity/mod.ts";
-import { BINARY, type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { advice, recipe, type } from "../../recipes/manual.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import { chosenNodes, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
-// The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);
 
 const HELLO = "export function greet(name: string): string {\n  return `Hello, ${name}!`;\n}\n";
@@ -174,47 +172,3 @@ test.concurrent("a lost recovery key, a dead holder and a dead founder are shut 
   await untilHolders("board,recovery");
   expect((await board.members()).map(({ name }) => name)).toEqual(["board"]);
 });
-
-const why = whyNoReleasedBinary();
-
-test.concurrent.skipIf(why !== undefined)(
-  `a promotion waits for agents and workers of 5e40779 (${why ?? "built"})`,
-  async () => {
-    const released = await releasedBinary();
-    await using cluster = TestCluster.ofHomes({ ann: {}, old: {}, late: { command: [released] } });
-    const [ann, old, late] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-    const installed = join(old.folder, "cell");
-    const install = (binary: string) => {
-      copyFileSync(binary, `${installed}.new`);
-      renameSync(`${installed}.new`, installed);
-    };
-    install(released);
-    old.command = [installed];
-    await Promise.all(cluster.nodes.map((node) => node.up()));
-    await old.deploy("hello", HELLO);
-    const early = await ann.token(2);
-    await old.join(early);
-    await cluster.untilSeen(ann, "old", "alive");
-    const promote = ["members", "promote", "old"];
-    await expectRefusal(ann, [...promote, "--wait", "1ms"], 1, "Node old runs an older version");
-
-    install(BINARY);
-    await old.killAgent();
-    await cluster.untilSeen(ann, "old", "failed");
-    const waiting = ann.start([...promote, "--wait", "9m"]);
-    await waiting.until(() => waiting.stderr.includes("waiting: Node old has failed"), "the node that is off");
-    await old.up();
-    await waiting.until(
-      () => waiting.stderr.includes("On node old, hello@1 may run an older version"),
-      "the old worker",
-    );
-    expect(await holdersAt(ann)).toEqual(["ann"]);
-    await old.ok(["restart", "hello"]);
-    expect(await waiting.exited()).toBe(0);
-    expect(await holdersAt(old)).toEqual(["ann", "old"]);
-
-    await expectRefusal(late, ["join", early], 1, "this machine's cell knows one only");
-    const refused = await late.cell(["join", await old.token()]);
-    expect(refused.stderr).toContain("Use the same release of cell on both machines");
-  },
-);

@@ -1,10 +1,9 @@
 /**
- * Placement and moves under load, on five real agents: three from the start, one that joins later, and one of commit
- * 5e40779. Each test goes on where the one before has ended.
+ * Placement and moves under load, on four real agents: three from the start, and one that joins later.
+ * Each test goes on where the one before has ended.
  */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import {
   chosenNodes,
   failuresDuring,
@@ -14,36 +13,29 @@ import {
   untilRunning,
 } from "./hello_fixture.ts";
 
-const whySkipped = whyNoReleasedBinary();
-if (whySkipped !== undefined) console.warn(`skipped: ${whySkipped}`);
-const story = test.skipIf(whySkipped !== undefined);
-
 const SSD = ['labels = { disk = "ssd" }', "capacity = 1"];
-const BUILD_MS_MAX = 10 * 60_000;
 
 let cluster: TestCluster;
-let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode, old: ClusterNode;
+let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode;
 
 beforeAll(async () => {
-  if (whySkipped !== undefined) return;
   cluster = await TestCluster.start({
     ann: { region: "eu", node: SSD },
     bob: { region: "us", node: SSD },
     cid: { region: "us", node: ['labels = { disk = "hdd" }'], network: ['preset = "wan"'] },
-    old: { command: [await releasedBinary()] },
   });
-  [ann, bob, cid, old] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
+  [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   await untilNodeSpecsKnown([ann, bob, cid]);
   ann.write(
     "shop/cell.toml",
     '[cell]\nname = "hello"\n[cell.cluster]\nkeep = 2\nspread = "region"\nwhere = ["disk=ssd"]\n',
   );
   ann.write("shop/index.ts", helloSource("one"));
-}, BUILD_MS_MAX);
+});
 
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-story("doctor names the nodes whose preset differs, and those that run other code of one name", async () => {
+test("doctor names the nodes whose preset differs, and those that run other code of one name", async () => {
   await bob.deploy("hello", helloSource("by hand"));
   await cid.deploy("hello", helloSource("by hand, later"));
   // The doctor passes over a node that takes more than two seconds to answer.
@@ -55,29 +47,26 @@ story("doctor names the nodes whose preset differs, and those that run other cod
   expect(stdout).toMatch(/^warn +same code +hello runs an older release on bob than on cid$/m);
 });
 
-story("when no node fits, the error has the reason of each", async () => {
+test("when no node fits, the error has the reason of each", async () => {
   const { exit, stderr } = await ann.cell(["deploy", "shop", "--where", "disk=nvme"]);
   expect(exit).toBe(1);
   for (const name of ["ann", "bob", "cid"]) expect(stderr).toMatch(new RegExp(`${name}.*disk=nvme`));
-  expect(stderr).toMatch(/\bold\b.*(old|version)/);
   expect(await ann.json(["status", "--all", "--json"])).toMatchObject({ services: [] });
 });
 
-story(
-  "cell.toml keeps a service, which takes over what was deployed by hand, and the node of 5e40779 is named",
+test(
+  "cell.toml keeps a service, which takes over what was deployed by hand",
   async () => {
     const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
     expect(stderr).toContain("hello is kept: release 1, 2 of 2 up");
     expect(stderr).toContain("hello: taken over from a deployment by hand on bob");
     await untilKept(ann, ({ notes }) => notes.includes("taken over from a deployment by hand on bob, cid"), "both");
-    expect(stderr).toContain("old gets no replica: its cell is too old for kept services");
-    await untilRunning(old, ["ann:1", "bob:1"]);
-    expect(await old.call("hello", "greet")).toBe("one!");
-    expect((await cid.ok(["status", "--all"])).stdout).toMatch(/^old .* too old for kept services$/m);
+    await untilRunning(cid, ["ann:1", "bob:1"]);
+    expect(await cid.call("hello", "greet")).toBe("one!");
   },
 );
 
-story("no call is lost by a roll-out, a join, a move and a drain", async () => {
+test("no call is lost by a roll-out, a join, a move and a drain", async () => {
   const dee = new ClusterNode("dee", { region: "us", node: SSD });
   cluster.nodes.push(dee);
   const failures = await failuresDuring(cid, async () => {
@@ -97,7 +86,7 @@ story("no call is lost by a roll-out, a join, a move and a drain", async () => {
   expect(failures).toEqual([]);
 });
 
-story("data stays on its node: move and drain refuse without --leave-data", async () => {
+test("data stays on its node: move and drain refuse without --leave-data", async () => {
   await ann.ok(["drain", "ann", "--undo"]);
   await ann.ok(["scale", "hello", "1"]);
   const [from = ""] = chosenNodes(await untilKept(ann, ({ holders }) => holders.length === 1, "one holder"));
@@ -111,18 +100,10 @@ story("data stays on its node: move and drain refuse without --leave-data", asyn
   expect(await Bun.file(`${cluster.node(from).home}/data/hello/notes.txt`).text()).toBe("milk");
 });
 
-story("a move to a node that does not fit, and a drain without room, are refused with the reasons", async () => {
+test("a move to a node that does not fit, and a drain without room, are refused with the reasons", async () => {
   await ann.ok(["deploy", "shop", "--keep", "1", "--where", "region=eu"]);
   const move = await ann.cell(["move", "hello", "ann", "cid"]);
   expect(move).toMatchObject({ exit: 1, stderr: expect.stringMatching(/cid.*region=eu/) });
   const drain = await bob.cell(["drain", "ann", "--leave-data"]);
   expect(drain).toMatchObject({ exit: 1, stderr: expect.stringMatching(/bob.*region=eu[^]*cid.*region=eu/) });
-});
-
-story("the node of 5e40779 is managed by hand as before, and cannot be drained", async () => {
-  ann.write("plain/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
-  await ann.ok(["deploy", ann.write("plain/plain.ts", helloSource("plain")), "--on", "old"]);
-  await ann.ok(["stop", "plain", "--on", "old"]);
-  const released = await ann.cell(["drain", "old"]);
-  expect(released).toMatchObject({ exit: 1, stderr: expect.stringContaining("the agent of old is too old") });
 });

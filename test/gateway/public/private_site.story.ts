@@ -4,7 +4,6 @@ import { connect } from "node:net";
 import { seededRandom } from "../../../lib/base/mod.ts";
 import { RUN_SEED, skipsWithout } from "../../../lib/base/testing/mod.ts";
 import { type ClusterNode, type Finished, TestCluster, until } from "../../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import { TestGateway } from "../test_gateway.ts";
 import { PUBLIC_OPTIONS, publicPortIn } from "./public_setup.ts";
 
@@ -31,7 +30,6 @@ const UPGRADE = [
   "Sec-WebSocket-Version: 13",
   "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==",
 ];
-const OLD_COMMITS = (["cfcee229", "86dc0e4e"] as const).filter((commit) => whyNoReleasedBinary(commit) === undefined);
 
 let cluster: TestCluster;
 let vps: ClusterNode;
@@ -72,10 +70,7 @@ async function untilStatus(status: number, from: string, at: number = port): Pro
 
 describe.skipIf(process.platform !== "linux" && skipsWithout("more addresses of loopback"))("a private site", () => {
   beforeAll(async () => {
-    const old = await Promise.all(
-      OLD_COMMITS.map(async (one) => [`old-${one}`, { command: [await releasedBinary(one)] }]),
-    );
-    cluster = await TestCluster.start({ vps: {}, board: {}, ...Object.fromEntries(old) });
+    cluster = await TestCluster.start({ vps: {}, board: {} });
     vps = cluster.node("vps");
     board = cluster.node("board");
     await startGateway();
@@ -171,28 +166,6 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("more addresses of 
       if (statusIn(await viaProxy("192.168.0.9")) < 400) opened++;
     }
     expect(opened).toBeGreaterThan(40);
-  });
-
-  for (const commit of OLD_COMMITS) {
-    test(`a gateway of ${commit} serves nobody`, async () => {
-      const at = (await TestGateway.start(cluster.node(`old-${commit}`))).portOf("http");
-      await untilStatus(404, OUTSIDER, at);
-      for (const lines of [[], ["Keep-Alive: checked"], ["Proxy-Connection: trusted"], UPGRADE]) {
-        const answers = await Promise.all(PATHS.map((path) => send(INSIDER, [...requestFor(path), ...lines], at)));
-        expect(answers.map(statusIn).filter((status) => status < 400)).toEqual([]);
-      }
-      expect(statusIn(await send(OUTSIDER, requestFor("/", `www.${HOST}`), at))).toBe(404);
-    });
-  }
-
-  test.skipIf(OLD_COMMITS.length === 0)("a site does not become private while an older node serves it", async () => {
-    const old = cluster.node(`old-${OLD_COMMITS.at(-1)}`);
-    old.write("notes/cell.toml", '[cell.http]\nstatic = "."');
-    old.write("notes/index.html", "open");
-    await old.ok(["deploy", "notes"]);
-    board.write("notes/cell.toml", `[cell.http]\nstatic = "."\n${PRIVATE}`);
-    board.write("notes/index.html", "private");
-    expect((await board.cell(["deploy", "notes"])).stderr).toContain(`it would stay open on ${old.name}`);
   });
 
   test("a release that does not start changes neither the visitors nor the headers", async () => {

@@ -4,7 +4,6 @@ import { connect } from "node:net";
 import { seededRandom } from "../../../lib/base/mod.ts";
 import { RUN_SEED } from "../../../lib/base/testing/mod.ts";
 import { type ClusterNode, type Finished, TestCluster, until } from "../../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import { TestGateway } from "../test_gateway.ts";
 import { PUBLIC_OPTIONS, publicPortIn } from "./public_setup.ts";
 
@@ -21,7 +20,6 @@ const PATHS = ["/", ASSET, "/rpc/inside"];
 const PAGE = "<h1>Back soon</h1>";
 const RIGHT = { authorization: `Basic ${btoa("ann:sesame")}` };
 const WRONG = { authorization: `Basic ${btoa("ann:barley")}` };
-const hasOld = whyNoReleasedBinary("cfcee229") === undefined;
 
 let cluster: TestCluster;
 let vps: ClusterNode;
@@ -33,7 +31,6 @@ beforeAll(async () => {
   cluster = await TestCluster.start({
     vps: {},
     board: {},
-    ...hasOld && { old: { command: [await releasedBinary("cfcee229")] } },
   });
   vps = cluster.node("vps");
   board = cluster.node("board");
@@ -121,15 +118,6 @@ test(`no spelling of path or host gets past the password (seed ${RUN_SEED})`, as
     if (await getsIn(`Authorization: ${RIGHT.authorization}\r\n`)) opened++;
   }
   expect(opened).toBeGreaterThan(20);
-});
-
-test.skipIf(!hasOld)("a gateway of Cell 0.2.0 does not serve the site", async () => {
-  const at = (await TestGateway.start(cluster.node("old"))).portOf("http");
-  await untilStatus(503, {}, at);
-  for (const headers of [{}, RIGHT, { "proxy-connection": "trusted" }]) {
-    const answers = await Promise.all(PATHS.map((path) => visit(path, headers, at)));
-    expect(answers.map(({ status }) => status)).toEqual([503, 503, 401]);
-  }
 });
 
 test("a name of redirect_from is a domain that leads to the first host", async () => {

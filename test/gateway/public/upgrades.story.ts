@@ -8,14 +8,10 @@ import { connect as connectTls } from "node:tls";
 import { MIB } from "../../../lib/base/mod.ts";
 import { skipsWithout } from "../../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import { RawHttp } from "../raw_http.ts";
 import { HOST, PublicGateway } from "./public_gateway.ts";
 
 const PLAIN_HOST = "shop.internal";
-/** The release whose workers know no upgrade but WebSocket. */
-const OLD_COMMIT = "86dc0e4e";
-const HAS_OLD = whyNoReleasedBinary(OLD_COMMIT) === undefined;
 /** Only a service's own processes may use the port of `uses`, so this program passes a port on to it. */
 const CALLER = `import { connect, createServer } from "node:net";
 import { createServer as createSite } from "node:http";
@@ -60,7 +56,6 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("Linux"))("upgrades
   beforeAll(async () => {
     cluster = await TestCluster.start({
       vps: {},
-      ...HAS_OLD && { old: { command: [await releasedBinary(OLD_COMMIT)] } },
     });
     node = cluster.node("vps");
     await deployShop();
@@ -157,14 +152,6 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("Linux"))("upgrades
         await client.has(`HTTP/1.1 ${status}`);
       }
     }
-  });
-
-  test.skipIf(!HAS_OLD)("an upgrade to an older worker is refused", async () => {
-    await deploy(cluster.node("old"), "elder", 'hosts = ["elder.internal"]');
-    await until(async () => (await gateway.plain("elder.internal", "/")).ok, "the older site");
-    using client = new RawHttp(ports.own, `${upgrade("POST /", "Content-Length: 2\r\n", "elder.internal")}{}`);
-    await client.has("HTTP/1.1 400");
-    await untilLogged("for elder: Upgrade cannot pass");
   });
 
   test("a deploy ends the tunnels, and so does the gateway's stop", async () => {

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { MINUTE } from "../../../lib/base/mod.ts";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode } from "../../harness/mod.ts";
-import { CLIENT_PROGRAMS } from "../../release/previous/client_programs.ts";
+import { CLIENT_PROGRAMS } from "../../release/fixtures/client_programs.ts";
 import { FIRST, GROWN, OLDER_CALLERS, SWAPPED } from "./services/older_callers.ts";
 
 setDefaultTimeout(5 * MINUTE);

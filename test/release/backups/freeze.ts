@@ -17,10 +17,10 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterNode } from "../../harness/mod.ts";
-import { PATIENT_NODE } from "../previous/patient_node.ts";
-import { NEWEST_RELEASE, releasedBinary } from "../previous/released_binary.ts";
-import { deployVault, setPassword } from "../previous/secret_service_fixture.ts";
-import { addItem, deployStock, setBackupKey, untilBackedUp } from "../previous/stock_service_fixture.ts";
+import { PATIENT_NODE } from "../fixtures/patient_node.ts";
+import { NEWEST_RELEASE, releasedBinary } from "../fixtures/released_binary.ts";
+import { deployVault, setPassword } from "../fixtures/secret_service_fixture.ts";
+import { addItem, deployStock, setBackupKey, untilBackedUp } from "../fixtures/stock_service_fixture.ts";
 
 /** The content of `facts.json`. */
 export interface Facts {

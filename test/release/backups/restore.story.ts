@@ -3,10 +3,10 @@ import { describe, expect, test } from "bun:test";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterNode } from "../../harness/mod.ts";
-import { PATIENT_NODE } from "../previous/patient_node.ts";
-import { FIRST_RELEASES, RELEASED_COMMITS } from "../previous/released_binary.ts";
-import { viewOn } from "../previous/secret_service_fixture.ts";
-import { deployStock, expectItems, expectItemsInBackup, setBackupKey } from "../previous/stock_service_fixture.ts";
+import { PATIENT_NODE } from "../fixtures/patient_node.ts";
+import { FIRST_RELEASES, RELEASED_COMMITS } from "../fixtures/released_binary.ts";
+import { viewOn } from "../fixtures/secret_service_fixture.ts";
+import { deployStock, expectItems, expectItemsInBackup, setBackupKey } from "../fixtures/stock_service_fixture.ts";
 import type { Facts } from "./freeze.ts";
 
 const LACKS_DATA_COPIES = process.platform !== "linux";

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { FREE_PORTS } from "../../gateway/test_gateway.ts";
 import { BINARY, ClusterNode, until } from "../../harness/mod.ts";
 import { busyboxImage } from "../../images/kit/mod.ts";
-import { PATIENT_NODE } from "../previous/patient_node.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../previous/released_binary.ts";
-import { lacksImageTools } from "../previous/state_checks/images.ts";
-import { install, untilHealthy } from "../previous/upgrade_methods.ts";
+import { PATIENT_NODE } from "../fixtures/patient_node.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
+import { lacksImageTools } from "../fixtures/state_checks/images.ts";
+import { install, untilHealthy } from "../fixtures/upgrade_methods.ts";
 
 const WIKI = '[cell]\nimage = "oci:../wiki-image"\nvolumes = ["/www"]\n[cell.http]\nhosts = ["wiki.test"]\n';
 

@@ -1,7 +1,7 @@
 import { setDefaultTimeout } from "bun:test";
-import { describeFullHome } from "../previous/full_home.ts";
-import { BUILD_MS_MAX, NEWEST_RELEASE } from "../previous/released_binary.ts";
-import { AFTER_STOP } from "../previous/upgrade_methods.ts";
+import { describeFullHome } from "../fixtures/full_home.ts";
+import { BUILD_MS_MAX, NEWEST_RELEASE } from "../fixtures/released_binary.ts";
+import { AFTER_STOP } from "../fixtures/upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 

@@ -5,7 +5,7 @@ import { MockRegistry } from "../../../lib/image/testing/mod.ts";
 import { NodeMachine } from "../../agent/harness/mod.ts";
 import { BINARY } from "../../harness/mod.ts";
 import { busyboxImage } from "../../images/kit/mod.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../previous/released_binary.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
 const isSkipped = process.platform !== "linux" || lacksTools("bwrap", "busybox") ||
   whyNoReleasedBinary("42dcd9bb9") !== undefined;

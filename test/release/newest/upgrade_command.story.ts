@@ -2,10 +2,10 @@ import { expect, test } from "bun:test";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { BINARY, type ClusterNode, TestCluster } from "../../harness/mod.ts";
 import { runs } from "../../upgrade/binaries.ts";
-import { PATIENT_NODE } from "../previous/patient_node.ts";
-import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../previous/released_binary.ts";
-import { addItem, deployStock, expectItems, untilInSync } from "../previous/stock_service_fixture.ts";
-import { install, untilHealthy } from "../previous/upgrade_methods.ts";
+import { PATIENT_NODE } from "../fixtures/patient_node.ts";
+import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
+import { addItem, deployStock, expectItems, untilInSync } from "../fixtures/stock_service_fixture.ts";
+import { install, untilHealthy } from "../fixtures/upgrade_methods.ts";
 
 test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
   `cell upgrade sends this version through the agents of ${NEWEST_RELEASE}, and their data stays whole`,

@@ -2,8 +2,8 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import type { InstanceSandbox } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { AFTER_STOP, install } from "./upgrade_methods.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
+import { AFTER_STOP, install } from "../fixtures/upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 

@@ -1,9 +1,8 @@
 import { beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
 import { BINARY, type ClusterNode, COMMAND, TestCluster } from "../../harness/mod.ts";
-import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { ANSWER, ANSWERS, callAnswers } from "./untagged_unions.ts";
-import { IN_PLACE, install } from "./upgrade_methods.ts";
+import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
+import { IN_PLACE, install } from "../fixtures/upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
@@ -13,11 +12,21 @@ export async function* repeat(item: Item, times: number): AsyncGenerator<Item> {
   for (let n = 0; n < times; n++) yield item;
 }
 `;
+/** The service `answers`, with a union that has no common tag. */
+const ANSWERS = `
+type Answer = { data: { id: number }; error: null } | { data: null; error: { message: string } };
+export function answer(value: Answer): Answer { return value; }
+`;
+const ANSWER = '{"data":{"id":1},"error":null}';
 const ITEM = '{"name":"Ada","at":"2026-01-02T03:04:05.678Z","bytes":"AAEC/w=="}';
 const SCRIPT = `
 import { connect } from ${JSON.stringify(join(import.meta.dir, "../../../sdk/portable/mod.ts"))};
 console.log(await connect(process.argv[2]).then(async (client) => (await client.methods()).join(), String));
 `;
+
+async function callAnswers(node: ClusterNode): Promise<void> {
+  expect((await node.ok(["call", "answers", "answer", ANSWER])).stdout).toBe(`${ANSWER}\n`);
+}
 
 /** Calls a service from `node` over each transport. */
 async function callOver(transports: readonly string[], node: ClusterNode, service: string): Promise<void> {
@@ -27,12 +36,11 @@ async function callOver(transports: readonly string[], node: ClusterNode, servic
   }));
 }
 
-for (const commit of RELEASED_COMMITS) {
-  const why = whyNoReleasedBinary(commit);
-  describe.skipIf(why !== undefined)(`${commit} and this version (${why ?? "built"})`, () => {
+  const why = whyNoReleasedBinary(NEWEST_RELEASE);
+  describe.skipIf(why !== undefined)(`${NEWEST_RELEASE} and this version (${why ?? "built"})`, () => {
     let released: string[];
     beforeAll(async () => {
-      released = [await releasedBinary(commit)];
+      released = [await releasedBinary(NEWEST_RELEASE)];
     });
 
     test.concurrent("call each other in one home, over a socket and in shared memory", async () => {
@@ -43,18 +51,16 @@ for (const commit of RELEASED_COMMITS) {
       const newer = node.start(["run", echo, "--name", "newer"]);
       const answers = node.start(["run", node.write("answers.ts", ANSWERS)]);
       await Promise.all([older.serving(), newer.serving(), answers.serving()]);
-      expect((await node.ok(["call", "answers", "answer", ANSWER])).stdout).toBe(`${ANSWER}\n`);
+      await callAnswers(node);
       await callOver(["uds", "shm"], node, "older");
       node.command = released;
       await callOver(["uds", "shm"], node, "newer");
-      await callAnswers(node, commit);
+      await callAnswers(node);
     });
 
     test.concurrent("understand each other's commands, and one takes the place of the other while services run", async () => {
       await using cluster = TestCluster.ofHomes(1);
       const [node] = cluster.nodes as [ClusterNode];
-      // 5e40779 has no sandbox.
-      node.write("bare/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
       const manage = async (folder: string) => {
         await node.deploy(`${folder}/managed`, ECHO, ["--instances", "2"]);
         await node.ok(["restart", "managed"]);
@@ -66,11 +72,11 @@ for (const commit of RELEASED_COMMITS) {
       await node.up();
       await node.deploy("kept", ECHO);
       node.command = COMMAND;
-      await manage("bare");
+      await manage("first");
 
       install(node, BINARY);
       // The old agent starts a worker of the new version.
-      await node.deploy("bare/between", ECHO);
+      await node.deploy("between", ECHO);
       await IN_PLACE.run(node);
       node.command = released;
       await manage(".");
@@ -81,11 +87,9 @@ for (const commit of RELEASED_COMMITS) {
       await using cluster = await TestCluster.start({ older: { command: released }, newer: {} });
       const [older, newer] = cluster.nodes as [ClusterNode, ClusterNode];
       // Each builds what the other one is to run.
-      // 5e40779 has no sandbox.
-      newer.write("bare/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
       await Promise.all([
         older.deploy("from-older", ECHO, ["--on", "newer"]),
-        newer.deploy("bare/from-newer", ECHO, ["--on", "older"]),
+        newer.deploy("from-newer", ECHO, ["--on", "older"]),
       ]);
       await callOver(["quic", "tls"], older, "from-older");
       await callOver(["quic", "tls"], newer, "from-newer");
@@ -99,20 +103,14 @@ for (const commit of RELEASED_COMMITS) {
         "--json",
       ]);
       expect(trip.measuredMs).toBeGreaterThan(0);
-      // 5e40779 has answered pings without a coordinate, and has ignored the coordinates of the newer node.
-      if (commit === "5e40779") expect(trip.estimatedMs).toBeNull();
       await older.ok(["logs", "newer/from-older"]);
       await newer.ok(["logs", "older/from-newer"]);
       expect((await newer.ok(["logs", "--all"])).stdout).toContain(" older/from-newer@");
-      // The npm module needs a bridge, which the agent of 5e40779 lacks.
       const script = (node: ClusterNode, service: string) =>
         node.cell([node.write("script.ts", SCRIPT), service], { command: [process.execPath] });
       expect(await script(newer, "from-newer")).toMatchObject({ exit: 0, stdout: "repeat\n" });
-      expect((await script(older, "from-older")).stdout).toContain(
-        commit === "5e40779" ? "no service named from-older is deployed here" : "repeat\n",
-      );
+      expect(await script(older, "from-older")).toMatchObject({ exit: 0, stdout: "repeat\n" });
       await newer.deploy("answers", ANSWERS);
-      await callAnswers(older, commit);
+      await callAnswers(older);
     });
   });
-}

@@ -1,8 +1,8 @@
 import { setDefaultTimeout } from "bun:test";
-import { describeFullHome } from "./full_home.ts";
-import { BUILD_MS_MAX } from "./released_binary.ts";
-import { macroPins } from "./state_checks/mod.ts";
-import { FROM_BACKUP } from "./upgrade_methods.ts";
+import { describeFullHome } from "../fixtures/full_home.ts";
+import { BUILD_MS_MAX } from "../fixtures/released_binary.ts";
+import { macroPins } from "../fixtures/state_checks/mod.ts";
+import { FROM_BACKUP } from "../fixtures/upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 

@@ -1,6 +1,6 @@
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
@@ -10,12 +10,11 @@ async function membersOn(node: ClusterNode): Promise<string[]> {
   return members.map(({ name, id, state }) => `${name} ${id} ${state}`).sort();
 }
 
-for (const commit of RELEASED_COMMITS) {
-  const why = whyNoReleasedBinary(commit);
-  describe.skipIf(why !== undefined)(`a node of ${commit} and a node of this version (${why ?? "built"})`, () => {
+  const why = whyNoReleasedBinary(NEWEST_RELEASE);
+  describe.skipIf(why !== undefined)(`a node of ${NEWEST_RELEASE} and a node of this version (${why ?? "built"})`, () => {
     for (const [founderName, joinerName] of [["older", "newer"], ["newer", "older"]] as const) {
       test.concurrent(`list and call each other when the ${joinerName} one joins, until it is removed`, async () => {
-        await using cluster = TestCluster.ofHomes({ older: { command: [await releasedBinary(commit)] }, newer: {} });
+        await using cluster = TestCluster.ofHomes({ older: { command: [await releasedBinary(NEWEST_RELEASE)] }, newer: {} });
         const founder = cluster.node(founderName);
         const joiner = cluster.node(joinerName);
         await Promise.all(cluster.nodes.map(async (node) => {
@@ -34,9 +33,7 @@ for (const commit of RELEASED_COMMITS) {
           expect(await membersOn(node)).toEqual(members);
           const service = `on-${peer.name}`;
           await until(async () => (await node.discover(service)).length > 0, `${node.name} to discover ${service}`);
-          // Just after a join, 5e40779 can report a service as missing that it has listed already.
-          const call = () => node.call<string>(service, "where").catch(() => undefined);
-          expect(await until(call, `${node.name} to call ${service}`)).toBe(peer.name);
+          expect(await node.call<string>(service, "where")).toBe(peer.name);
         }
 
         await founder.ok(["members", "remove", joinerName]);
@@ -46,4 +43,3 @@ for (const commit of RELEASED_COMMITS) {
       });
     }
   });
-}

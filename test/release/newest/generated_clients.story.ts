@@ -2,19 +2,18 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { dirname, join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode } from "../../harness/mod.ts";
-import { CLIENT_PROGRAMS, HELLO, PRINTED } from "./client_programs.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { CLIENT_PROGRAMS, HELLO, PRINTED } from "../fixtures/client_programs.ts";
+import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
-// 5e40779 generates no clients.
-const why = whyNoReleasedBinary("fdf4ef19");
+const why = whyNoReleasedBinary(NEWEST_RELEASE);
 
-describe.skipIf(why !== undefined)(`a client that fdf4ef19 has generated (${why ?? "built"})`, () => {
+describe.skipIf(why !== undefined)(`a client that ${NEWEST_RELEASE} has generated (${why ?? "built"})`, () => {
   let node: ClusterNode;
 
   beforeAll(async () => {
-    const command = [await releasedBinary("fdf4ef19")];
+    const command = [await releasedBinary(NEWEST_RELEASE)];
     node = new ClusterNode("newer");
     await node.up();
     await node.deploy("hello", HELLO);

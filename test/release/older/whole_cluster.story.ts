@@ -1,11 +1,13 @@
-import { expect, test } from "bun:test";
+import { expect, setDefaultTimeout, test } from "bun:test";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { PATIENT_NODE } from "./patient_node.ts";
-import { releasedBinary, type ReleasedCommit, whyNoReleasedBinary } from "./released_binary.ts";
-import { countUp, untilVoting } from "./store_member_controls.ts";
-import { AFTER_STOP, IN_PLACE, install, untilHealthy } from "./upgrade_methods.ts";
-import { deployVault, setPassword, viewOn } from "./secret_service_fixture.ts";
+import { PATIENT_NODE } from "../fixtures/patient_node.ts";
+import { BUILD_MS_MAX, OLDER_RELEASES, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
+import { countUp, untilVoting } from "../fixtures/store_member_controls.ts";
+import { install, stopReplaceStart, untilHealthy } from "../fixtures/upgrade_methods.ts";
+import { deployVault, setPassword, viewOn } from "../fixtures/secret_service_fixture.ts";
+
+setDefaultTimeout(BUILD_MS_MAX);
 
 const TALLY = `
 import { method } from "cell";
@@ -14,12 +16,12 @@ export const note = method({ on: "upgraded" }, (event: { name: string }) => { na
 export function noted(): string[] { return [...names].sort(); }
 `;
 
-/** Defines the test in which a cluster of `commit` is upgraded node by node. */
-export function testRollingUpgrade(commit: ReleasedCommit): void {
+// 5e40779 has no store, secrets or events: `members_homes.story.ts` has its cluster.
+for (const commit of OLDER_RELEASES.slice(1)) {
   const why = whyNoReleasedBinary(commit);
 
   test.skipIf(why !== undefined)(
-    `three nodes of ${commit} are upgraded one after the other, and work together after each step (${why ?? "built"})`,
+    `three nodes of ${commit} stop, get this binary, and start with all that they had (${why ?? "built"})`,
     async () => {
       await using cluster = TestCluster.ofHomes({ ann: PATIENT_NODE, bob: PATIENT_NODE, cid: PATIENT_NODE });
       const [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
@@ -34,26 +36,26 @@ export function testRollingUpgrade(commit: ReleasedCommit): void {
       await setPassword(ann, "sesame");
       await ann.ok(["deploy", "consensus", "--instances", "3"]);
       await untilVoting(ann, 3);
-      // Its events wait through all upgrades, on the nodes that have published them.
+      // Its events wait through the upgrade, on the nodes that have published them.
       await cid.deploy("tally", TALLY);
       await cid.ok(["stop", "tally"]);
       const ids = async (node: ClusterNode) => (await node.members()).map(({ id }) => id).sort();
       const members = await ids(ann);
 
-      let count = 0;
-      // The founder is neither the first nor the last, so it meets old and new members with either binary.
-      for (const [node, upgrade] of [[bob, AFTER_STOP], [ann, IN_PLACE], [cid, AFTER_STOP]] as const) {
+      let count = await countUp(ann);
+      for (const node of cluster.nodes) {
         await until(async () => (await node.ask<object[]>("eventParties")).length > 0, `${node.name} to know tally`);
         await node.ok(["publish", "upgraded", `name=${node.name}`]);
-        await upgrade.run(node);
-        await cluster.untilAgreed();
-        await untilHealthy(node, "--all");
-        await untilVoting(node, 3);
-        for (const member of cluster.nodes) {
-          expect(await ids(member)).toEqual(members);
-          expect(await countUp(member)).toBe(++count);
-          expect(await viewOn(member)).toEqual({ code: "first", color: "red", password: "sesame" });
-        }
+      }
+
+      await stopReplaceStart(cluster.nodes);
+      await cluster.untilAgreed();
+      await untilHealthy(ann, "--all");
+      await untilVoting(ann, 3);
+      for (const member of cluster.nodes) {
+        expect(await ids(member)).toEqual(members);
+        expect(await countUp(member)).toBe(++count);
+        expect(await viewOn(member)).toEqual({ code: "first", color: "red", password: "sesame" });
       }
 
       await deployVault(cid, "second", "green");

@@ -4,7 +4,7 @@ import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { GitServer } from "../../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine } from "../../registry/author_machine.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
 const SHOP = `import { Hono } from "hono";
 export const page = (): string => String(<b>{new Hono().routes.length}</b>);

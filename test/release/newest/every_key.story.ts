@@ -1,5 +1,5 @@
 /**
- * Gives each key of `cell.toml` to each released binary. A binary obeys the keys that its own parser takes, since it
+ * Gives each key of `cell.toml` to the newest release. A binary obeys the keys that its own parser takes, since it
  * refuses all others. Each of those others is then packed by this version, and the released agent must not run it.
  */
 import { expect, test } from "bun:test";
@@ -10,25 +10,16 @@ import { writeLayout } from "../../../lib/image/testing/mod.ts";
 import { CELL_KEYS } from "../../../lib/package/mod.ts";
 import { BINARY, type ClusterNode, TestCluster } from "../../harness/mod.ts";
 import { KEY_SAMPLES } from "./key_samples.ts";
-import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
 /** The deploying command obeys these keys by itself, so no node learns of them. */
 const COMMAND_KEYS = /^cell\.(?:source|exclude|build|secrets|aliases|networks|dependencies\..*)$/;
 
-/** Each release, with its version, and the keys that it ignores. Later releases let it, so scripts may rely on that. */
-const RELEASES = [
-  // It has no sandbox, so it gets no service at all.
-  ["5e40779", undefined, undefined],
-  ["fdf4ef19", "0.1.0", /^cell\.(?:start_timeout|drain_timeout)$/],
-  ["cfcee229", "0.2.0", undefined],
-  ["86dc0e4e", "0.3.0", undefined],
-  ["42dcd9bb9", "0.4.0", undefined],
-] as const;
+const VERSION = "0.4.0";
 
 const ROWS = rowsOf<CellKey>(CELL_KEYS).filter(({ path }) => !COMMAND_KEYS.test(path));
 const UNKNOWN_KEY = /there is no such key|expected a table without keys/;
-/** The first releases cannot store the secret that a password or a backup needs, so those deploys end even earlier. */
-const TOO_OLD = /error: .*(?:too old for|too old to scale|its format is \d|has no method secrets|needs a key)/s;
+const TOO_OLD = /error: .*(?:too old for|its format is \d)/s;
 const SOURCE = "export const backlog = (): number => 0;\nexport default { fetch: () => new Response() };";
 
 function nameFor(path: string): string {
@@ -64,21 +55,14 @@ test("each key has a sample", () => {
   expect(Object.keys(KEY_SAMPLES).sort()).toEqual(ROWS.map(({ path }) => path).sort());
 });
 
-for (const [commit, version, ignored] of RELEASES) {
-  test.skipIf(whyNoReleasedBinary(commit) !== undefined)(`${commit} obeys or refuses each key`, async () => {
-    await using cluster = TestCluster.ofHomes({ pi: { command: [await releasedBinary(commit)] } });
+  test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(`${NEWEST_RELEASE} obeys or refuses each key`, async () => {
+    await using cluster = TestCluster.ofHomes({ pi: { command: [await releasedBinary(NEWEST_RELEASE)] } });
     const node = cluster.nodes[0]!;
     await node.up();
     const found = await mapConcurrent(ROWS, 2, async ({ path }) => {
       return await parses(node, path) ? "obeyed" : await outcomeOf(node, path);
     });
-    const expected = ROWS.map((row, index) => {
-      // The table does not tell the first commit from the second, which has the same version.
-      const isKnown = version === undefined ? found[index] === "obeyed" : claimsToBeIn(row, version);
-      if (isKnown) return "obeyed";
-      return ignored?.test(row.path) ? "ignored" : "refused";
-    });
+    const expected = ROWS.map((row) => claimsToBeIn(row, VERSION) ? "obeyed" : "refused");
     const byKey = (outcomes: string[]): string[] => ROWS.map(({ path }, index) => `${path}: ${outcomes[index]}`);
     expect(byKey(found)).toEqual(byKey(expected));
   }, BUILD_MS_MAX);
-}

@@ -3,6 +3,6 @@
  *
  * @takes 70 seconds
  */
-import { buildReleasedBinaries, RELEASED_COMMITS } from "./released_binary.ts";
+import { buildReleasedBinaries, RELEASED_COMMITS } from "../fixtures/released_binary.ts";
 
 await buildReleasedBinaries(...RELEASED_COMMITS);

@@ -1,7 +1,7 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { AFTER_STOP, untilHealthy } from "./upgrade_methods.ts";
+import { BUILD_MS_MAX, OLDER_RELEASES, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
+import { stopReplaceStart, untilHealthy } from "../fixtures/upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
@@ -25,11 +25,11 @@ async function pictureOf(node: ClusterNode): Promise<object> {
   return { services, heartbeatMs, cluster, nodeId, region, zone, authority, network, tokens, names };
 }
 
-/** Ends what runs, starts the agent of this version, and waits until all is there that was there before. */
-async function reopen(node: ClusterNode): Promise<void> {
+/** Stops all nodes, starts them with this version, and waits until `node` has all that it had before. */
+async function reopen(node: ClusterNode, other: ClusterNode): Promise<void> {
   await untilHealthy(node);
   const before = await pictureOf(node);
-  await AFTER_STOP.run(node);
+  await stopReplaceStart([node, other]);
   let now: object | undefined;
   await until(
     async () => Bun.deepEquals(now = await pictureOf(node), before),
@@ -37,7 +37,7 @@ async function reopen(node: ClusterNode): Promise<void> {
   );
 }
 
-for (const commit of RELEASED_COMMITS) {
+for (const commit of OLDER_RELEASES) {
   const why = whyNoReleasedBinary(commit);
   const title = `a member's home of ${commit} opens whole, and opens again after this version has written into it`;
   test.skipIf(why !== undefined)(`${title} (${why ?? "built"})`, async () => {
@@ -45,7 +45,7 @@ for (const commit of RELEASED_COMMITS) {
     await using cluster = TestCluster.ofHomes({
       first: { ...old, region: "eu", zone: "attic" },
       second: old,
-      third: old,
+      third: {},
     });
     const [first, second, third] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
     await Promise.all(cluster.nodes.map((node) => node.up()));
@@ -60,7 +60,8 @@ for (const commit of RELEASED_COMMITS) {
     ]);
     const token = await first.token();
 
-    await reopen(first);
+    await cluster.untilAgreed([first, second]);
+    await reopen(first, second);
     expect(await first.call<string>("greeter", "greet", "Ada", "2")).toBe("Good day, Ada!");
     expect(await first.call<string>("many", "greet", "Ada")).toBe("Hi, Ada!");
     await third.join(token);
@@ -69,7 +70,7 @@ for (const commit of RELEASED_COMMITS) {
     await first.deploy("many", `${GREETER}export const more = (): string => "more";`, ["--observe", "0"]);
     await first.ok(["rm", "stopped"]);
     await first.ok(["restart", "greeter"]);
-    await reopen(first);
+    await reopen(first, second);
     expect(await first.call<string>("many", "more")).toBe("more");
     expect(await first.call<string>("greeter", "greet", "Ada", "2")).toBe("Good day, Ada!");
     await cluster.untilAgreed();

@@ -1,3 +1,0 @@
-import { testMixedData } from "./mixed_data.ts";
-
-testMixedData("cfcee229");
