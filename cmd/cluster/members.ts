@@ -82,7 +82,7 @@ export function command(program: Program): AnyCommand {
     .option("-w, --watch", "keep showing changes")
     .option("--json", "print an array of objects; with --watch one line for each change")
     .option("--recovery <file>", "sign with this recovery key; - reads it from stdin")
-    .option("--wait <duration>", "promote, recovery: for outdated agents and workers (default: 30s)", parseDuration)
+    .option("--wait <duration>", "promote: for a node that is restarting (default: 30s)", parseDuration)
     .action(async (action, node, options) => {
       const { watch, json } = options;
       assertFits(action, node, options);

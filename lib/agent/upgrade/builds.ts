@@ -1,4 +1,5 @@
-import { CellError, isOlderNode, MINUTE, OLDEST_PEER_VERSION, orElse } from "../../base/mod.ts";
+import { CellError, MINUTE, orElse } from "../../base/mod.ts";
+import { isOlderNode, OLDEST_PEER_VERSION } from "../../service/agent_api/mod.ts";
 import { runChild } from "../../host/sys/mod.ts";
 
 const CHILD_OPTIONS = { cwd: "/", timeout: MINUTE, killSignal: "SIGKILL" } as const;

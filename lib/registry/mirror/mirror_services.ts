@@ -53,7 +53,7 @@ export async function defaultMirrors(
     warn(
       `${service} is not pushed to ${mirror}: Cell 0.2.0 may have sent its source there without being asked. ` +
         `If it belongs there, publish it once with --mirror ${mirror}. If it is private, see "Checking your mirrors" ` +
-        "in `cell help guide upgrading`",
+        "in `cell help guide changelog`",
     );
   }
   const mirrors = named.length > 0 ? named : pendingMirrors(author, service);
