@@ -1,6 +1,16 @@
-import { type ClusterStatus, type Member, shortNodeId, olderNodesText } from "../../lib/service/agent_api/mod.ts";
+import { type ClusterStatus, type Member, olderNodesText, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, decodeText, KIB, MS, pathTimeoutMs, pollWithin, RTT_MS_MAX, SECOND, UsageError } from "../../lib/base/mod.ts";
+import {
+  CellError,
+  decodeText,
+  KIB,
+  MS,
+  pathTimeoutMs,
+  pollWithin,
+  RTT_MS_MAX,
+  SECOND,
+  UsageError,
+} from "../../lib/base/mod.ts";
 import { joinWarnings } from "../../lib/deploy/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";

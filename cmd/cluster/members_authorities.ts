@@ -51,7 +51,7 @@ export async function listAuthorities(json: boolean): Promise<void> {
 export async function promote(node: string, { recovery, waitMs }: AuthorityOptions): Promise<void> {
   const signer = await readRecoveryFile(recovery);
   await using agent = await connectToAgent();
-  const { holder, isNew } = await whenUnderstood(() => agent.promote(node, signer), waitMs);
+  const { holder, isNew } = await whenAccepted(() => agent.promote(node, signer), waitMs);
   if (!isNew) return say(`${holder.name} is an authority already`);
   say(
     `${holder.name} is an authority, promoted by ${holder.promotedBy}: it admits, removes and renews nodes with its own key`,
@@ -78,7 +78,7 @@ export async function makeRecoveryKey(file: string, { recovery, waitMs }: Author
   if (file !== "-") createRecoveryFile(file, text);
   const where = file === "-" ? "on stdout" : `in ${file}`;
   const add = () => agent.addRecoveryKey(publicKey, signer);
-  const { holder } = await whenUnderstood(add, waitMs).catch(async (error) => {
+  const { holder } = await whenAccepted(add, waitMs).catch(async (error) => {
     if (!isRefusal(error)) {
       if (file === "-") await print(text);
       say(
@@ -98,10 +98,10 @@ function isRefusal(thrown: unknown): boolean {
 }
 
 /**
- * Calls `ask` to add an authority. While the agent refuses because some agents or workers are outdated, shows which
- * ones and retries for up to `waitMs`.
+ * Calls `ask` to add an authority. While the agent refuses because the node is off, shows that and
+ * retries for up to `waitMs`.
  */
-async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Promise<Promotion> {
+async function whenAccepted(ask: () => Promise<Promotion>, waitMs: number): Promise<Promotion> {
   using line = new ProgressLine();
   return await retryWithin(waitMs, ask, (error) => {
     const { waitsFor } = (toCellError(error).data ?? {}) as { waitsFor?: unknown };

@@ -1,6 +1,6 @@
 /** Divides a target into jobs. A job is one process: a check, the short tests of a folder, a story, or one seed of a story. */
 import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { NEVER_REPEATED } from "../../test/suite/never_repeated.ts";
 import { type Cost, costOf } from "./costs.ts";

@@ -1,4 +1,5 @@
 /** The disk of one service's folder stops answering, as a lost NAS does. */
+import { $ } from "bun";
 import { expect, test } from "bun:test";
 import { closeSync, mkdirSync, openSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

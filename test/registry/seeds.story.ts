@@ -76,32 +76,35 @@ describe.skipIf(whyNoLan() !== undefined)("seeds on a LAN, with no address and n
   });
 });
 
-test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)("released versions install from a history with vouches", async () => {
-  await using machines = TestCluster.ofHomes(
-    Object.fromEntries(["alice", ...WITH_REGISTRY].map((name) => [`at-${name}`, {}])),
-  );
-  const [alice, ...others] = machines.nodes as [ClusterNode, ...ClusterNode[]];
-  const mirror = join(alice.folder, "mirror.git");
-  await Bun.$`git init -q --bare ${mirror}`;
-  const { authority } = await publish(alice, "exchange", 42, "--mirror", mirror);
-  expect((await alice.cell(["registry", "vouch", "exchange", HOST, "--for", "1y"])).stderr).toContain(
-    "no open release",
-  );
-  const opened = await publish(alice, "exchange", 42, "--open", "--any-host");
-  expect([opened.release, (await publish(alice, "exchange", 42, "--open", "--any-host")).release]).toEqual([2, 2]);
-  expect((await publish(alice, "exchange", 43)).said).toContain("exchange 3 is not open");
-  await alice.ok(["registry", "vouch", "exchange", HOST, "--for", "1y"]);
-  expect(await hostsAt(alice, authority)).toEqual([expect.any(String), HOST]);
-  await alice.ok(["registry", "vouch", "exchange", HOST, "--for", "0"]);
-  expect(await hostsAt(alice, authority)).toHaveLength(1);
-  for (const [index, node] of others.entries()) {
-    node.command = [await releasedBinary(WITH_REGISTRY[index]!)];
-    await node.up();
-    await node.ok(["registry", "trust", "alice", authority, "--mirror", mirror]);
-    await node.ok(["registry", "install", "exchange"]);
-    expect(await node.call<number>("exchange", "price")).toBe(43);
-  }
-});
+test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)(
+  "released versions install from a history with vouches",
+  async () => {
+    await using machines = TestCluster.ofHomes(
+      Object.fromEntries(["alice", ...WITH_REGISTRY].map((name) => [`at-${name}`, {}])),
+    );
+    const [alice, ...others] = machines.nodes as [ClusterNode, ...ClusterNode[]];
+    const mirror = join(alice.folder, "mirror.git");
+    await Bun.$`git init -q --bare ${mirror}`;
+    const { authority } = await publish(alice, "exchange", 42, "--mirror", mirror);
+    expect((await alice.cell(["registry", "vouch", "exchange", HOST, "--for", "1y"])).stderr).toContain(
+      "no open release",
+    );
+    const opened = await publish(alice, "exchange", 42, "--open", "--any-host");
+    expect([opened.release, (await publish(alice, "exchange", 42, "--open", "--any-host")).release]).toEqual([2, 2]);
+    expect((await publish(alice, "exchange", 43)).said).toContain("exchange 3 is not open");
+    await alice.ok(["registry", "vouch", "exchange", HOST, "--for", "1y"]);
+    expect(await hostsAt(alice, authority)).toEqual([expect.any(String), HOST]);
+    await alice.ok(["registry", "vouch", "exchange", HOST, "--for", "0"]);
+    expect(await hostsAt(alice, authority)).toHaveLength(1);
+    for (const [index, node] of others.entries()) {
+      node.command = [await releasedBinary(WITH_REGISTRY[index]!)];
+      await node.up();
+      await node.ok(["registry", "trust", "alice", authority, "--mirror", mirror]);
+      await node.ok(["registry", "install", "exchange"]);
+      expect(await node.call<number>("exchange", "price")).toBe(43);
+    }
+  },
+);
 
 test("two signers publish an open release in one round, and vouch with a proposal", async () => {
   await using machines = TestCluster.ofHomes({ alice: {}, bob: {} });

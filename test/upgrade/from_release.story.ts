@@ -3,7 +3,12 @@ import { existsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { BINARY, ClusterNode, CommandMachine, lacksSsh, SshServer, until } from "../harness/mod.ts";
-import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
+import {
+  BUILD_MS_MAX,
+  NEWEST_RELEASE,
+  releasedBinary,
+  whyNoReleasedBinary,
+} from "../release/fixtures/released_binary.ts";
 import { install } from "../release/fixtures/upgrade_methods.ts";
 import { fakeBuild, runs } from "./binaries.ts";
 

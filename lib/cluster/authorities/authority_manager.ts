@@ -12,6 +12,7 @@ import {
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 import type { PeerHandlers } from "../peer_api/mod.ts";
+import type { KnownMembers } from "../persistence/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
 import { demoteRemoved, reissueRemovals } from "./removal_reissue.ts";
@@ -23,6 +24,7 @@ export interface AuthorityManagerOptions {
   readonly tokens: Tokens;
   readonly revocations: RevocationSet;
   readonly remoteNodes: RemoteNodes;
+  readonly known: KnownMembers;
   readonly handlers: PeerHandlers;
   stored(): StoredIdentity;
   /** Returns the gossip node, or undefined before gossip has started. */

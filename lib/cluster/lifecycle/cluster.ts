@@ -1,6 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type CatalogInstance, type IssuedToken, type NetworkCondition, type TokenRequest, olderNodesText } from "../../service/agent_api/mod.ts";
+import {
+  type CatalogInstance,
+  type IssuedToken,
+  type NetworkCondition,
+  olderNodesText,
+  type TokenRequest,
+} from "../../service/agent_api/mod.ts";
 import { CellError, type Notifier, notStartedError, toCellError } from "../../base/mod.ts";
 import { seekKeyOf } from "../gossip/lan_discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../../host/home/mod.ts";

@@ -23,6 +23,7 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
     tokens,
     revocations: context.revocations,
     remoteNodes: context.remoteNodes,
+    known: context.known,
     handlers: context.handlers,
     stored: () => context.stored,
     gossip: () => context.gossip,

@@ -1,7 +1,7 @@
 import { type CellError, notStartedError, sum } from "../../base/mod.ts";
 import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
-import { type CatalogInstance, type Member, isOlderNode, olderNodesText } from "../../service/agent_api/mod.ts";
+import { type CatalogInstance, isOlderNode, type Member, olderNodesText } from "../../service/agent_api/mod.ts";
 import { type PeerApi, peerClient } from "../peer_api/mod.ts";
 import { type PeerPool, rankRelays, RELAYS_PER_NODE } from "../connections/mod.ts";
 import { catalogInstance } from "./instance_from_catalog.ts";

@@ -49,7 +49,7 @@ export type * from "./process_counters_api.ts";
 export type * from "./sandbox_api.ts";
 export * from "./scaling_api.ts";
 export type * from "./authority_api.ts";
-export { isOlderNode, OLDEST_PEER_VERSION, olderNodesText } from "./older_nodes.ts";
+export { isOlderNode, olderNodesText, OLDEST_PEER_VERSION } from "./older_nodes.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
 export { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type IdleLoad } from "./shared_memory_heartbeat.ts";
 export { DELAYED_START_VARIABLE } from "./delayed_start_env_var.ts";

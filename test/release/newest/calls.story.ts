@@ -36,81 +36,81 @@ async function callOver(transports: readonly string[], node: ClusterNode, servic
   }));
 }
 
-  const why = whyNoReleasedBinary(NEWEST_RELEASE);
-  describe.skipIf(why !== undefined)(`${NEWEST_RELEASE} and this version (${why ?? "built"})`, () => {
-    let released: string[];
-    beforeAll(async () => {
-      released = [await releasedBinary(NEWEST_RELEASE)];
-    });
-
-    test.concurrent("call each other in one home, over a socket and in shared memory", async () => {
-      await using cluster = TestCluster.ofHomes(1);
-      const [node] = cluster.nodes as [ClusterNode];
-      const echo = node.write("echo.ts", ECHO);
-      const older = node.start(["run", echo, "--name", "older"], { command: released });
-      const newer = node.start(["run", echo, "--name", "newer"]);
-      const answers = node.start(["run", node.write("answers.ts", ANSWERS)]);
-      await Promise.all([older.serving(), newer.serving(), answers.serving()]);
-      await callAnswers(node);
-      await callOver(["uds", "shm"], node, "older");
-      node.command = released;
-      await callOver(["uds", "shm"], node, "newer");
-      await callAnswers(node);
-    });
-
-    test.concurrent("understand each other's commands, and one takes the place of the other while services run", async () => {
-      await using cluster = TestCluster.ofHomes(1);
-      const [node] = cluster.nodes as [ClusterNode];
-      const manage = async (folder: string) => {
-        await node.deploy(`${folder}/managed`, ECHO, ["--instances", "2"]);
-        await node.ok(["restart", "managed"]);
-        expect((await node.json<unknown[]>(["ps", "managed", "--json"])).length).toBe(2);
-        await node.ok(["logs", "managed"]);
-        await node.ok(["rm", "managed"]);
-      };
-      install(node, released[0]!);
-      await node.up();
-      await node.deploy("kept", ECHO);
-      node.command = COMMAND;
-      await manage("first");
-
-      install(node, BINARY);
-      // The old agent starts a worker of the new version.
-      await node.deploy("between", ECHO);
-      await IN_PLACE.run(node);
-      node.command = released;
-      await manage(".");
-      for (const service of ["kept", "between"]) await callOver(["shm"], node, service);
-    });
-
-    test.concurrent("call and manage each other across nodes", async () => {
-      await using cluster = await TestCluster.start({ older: { command: released }, newer: {} });
-      const [older, newer] = cluster.nodes as [ClusterNode, ClusterNode];
-      // Each builds what the other one is to run.
-      await Promise.all([
-        older.deploy("from-older", ECHO, ["--on", "newer"]),
-        newer.deploy("from-newer", ECHO, ["--on", "older"]),
-      ]);
-      await callOver(["quic", "tls"], older, "from-older");
-      await callOver(["quic", "tls"], newer, "from-newer");
-      for (const node of cluster.nodes) {
-        expect((await node.json<unknown[]>(["ps", "--all", "--json"])).length).toBe(2);
-      }
-      const trip = await newer.json<{ estimatedMs: number | null; measuredMs: number }>([
-        "rtt",
-        "older",
-        "--probe",
-        "--json",
-      ]);
-      expect(trip.measuredMs).toBeGreaterThan(0);
-      await older.ok(["logs", "newer/from-older"]);
-      await newer.ok(["logs", "older/from-newer"]);
-      expect((await newer.ok(["logs", "--all"])).stdout).toContain(" older/from-newer@");
-      const script = (node: ClusterNode, service: string) =>
-        node.cell([node.write("script.ts", SCRIPT), service], { command: [process.execPath] });
-      expect(await script(newer, "from-newer")).toMatchObject({ exit: 0, stdout: "repeat\n" });
-      expect(await script(older, "from-older")).toMatchObject({ exit: 0, stdout: "repeat\n" });
-      await newer.deploy("answers", ANSWERS);
-      await callAnswers(older);
-    });
+const why = whyNoReleasedBinary(NEWEST_RELEASE);
+describe.skipIf(why !== undefined)(`${NEWEST_RELEASE} and this version (${why ?? "built"})`, () => {
+  let released: string[];
+  beforeAll(async () => {
+    released = [await releasedBinary(NEWEST_RELEASE)];
   });
+
+  test.concurrent("call each other in one home, over a socket and in shared memory", async () => {
+    await using cluster = TestCluster.ofHomes(1);
+    const [node] = cluster.nodes as [ClusterNode];
+    const echo = node.write("echo.ts", ECHO);
+    const older = node.start(["run", echo, "--name", "older"], { command: released });
+    const newer = node.start(["run", echo, "--name", "newer"]);
+    const answers = node.start(["run", node.write("answers.ts", ANSWERS)]);
+    await Promise.all([older.serving(), newer.serving(), answers.serving()]);
+    await callAnswers(node);
+    await callOver(["uds", "shm"], node, "older");
+    node.command = released;
+    await callOver(["uds", "shm"], node, "newer");
+    await callAnswers(node);
+  });
+
+  test.concurrent("understand each other's commands, and one takes the place of the other while services run", async () => {
+    await using cluster = TestCluster.ofHomes(1);
+    const [node] = cluster.nodes as [ClusterNode];
+    const manage = async (folder: string) => {
+      await node.deploy(`${folder}/managed`, ECHO, ["--instances", "2"]);
+      await node.ok(["restart", "managed"]);
+      expect((await node.json<unknown[]>(["ps", "managed", "--json"])).length).toBe(2);
+      await node.ok(["logs", "managed"]);
+      await node.ok(["rm", "managed"]);
+    };
+    install(node, released[0]!);
+    await node.up();
+    await node.deploy("kept", ECHO);
+    node.command = COMMAND;
+    await manage("first");
+
+    install(node, BINARY);
+    // The old agent starts a worker of the new version.
+    await node.deploy("between", ECHO);
+    await IN_PLACE.run(node);
+    node.command = released;
+    await manage(".");
+    for (const service of ["kept", "between"]) await callOver(["shm"], node, service);
+  });
+
+  test.concurrent("call and manage each other across nodes", async () => {
+    await using cluster = await TestCluster.start({ older: { command: released }, newer: {} });
+    const [older, newer] = cluster.nodes as [ClusterNode, ClusterNode];
+    // Each builds what the other one is to run.
+    await Promise.all([
+      older.deploy("from-older", ECHO, ["--on", "newer"]),
+      newer.deploy("from-newer", ECHO, ["--on", "older"]),
+    ]);
+    await callOver(["quic", "tls"], older, "from-older");
+    await callOver(["quic", "tls"], newer, "from-newer");
+    for (const node of cluster.nodes) {
+      expect((await node.json<unknown[]>(["ps", "--all", "--json"])).length).toBe(2);
+    }
+    const trip = await newer.json<{ estimatedMs: number | null; measuredMs: number }>([
+      "rtt",
+      "older",
+      "--probe",
+      "--json",
+    ]);
+    expect(trip.measuredMs).toBeGreaterThan(0);
+    await older.ok(["logs", "newer/from-older"]);
+    await newer.ok(["logs", "older/from-newer"]);
+    expect((await newer.ok(["logs", "--all"])).stdout).toContain(" older/from-newer@");
+    const script = (node: ClusterNode, service: string) =>
+      node.cell([node.write("script.ts", SCRIPT), service], { command: [process.execPath] });
+    expect(await script(newer, "from-newer")).toMatchObject({ exit: 0, stdout: "repeat\n" });
+    expect(await script(older, "from-older")).toMatchObject({ exit: 0, stdout: "repeat\n" });
+    await newer.deploy("answers", ANSWERS);
+    await callAnswers(older);
+  });
+});

@@ -55,7 +55,9 @@ test("each key has a sample", () => {
   expect(Object.keys(KEY_SAMPLES).sort()).toEqual(ROWS.map(({ path }) => path).sort());
 });
 
-  test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(`${NEWEST_RELEASE} obeys or refuses each key`, async () => {
+test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
+  `${NEWEST_RELEASE} obeys or refuses each key`,
+  async () => {
     await using cluster = TestCluster.ofHomes({ pi: { command: [await releasedBinary(NEWEST_RELEASE)] } });
     const node = cluster.nodes[0]!;
     await node.up();
@@ -65,4 +67,6 @@ test("each key has a sample", () => {
     const expected = ROWS.map((row) => claimsToBeIn(row, VERSION) ? "obeyed" : "refused");
     const byKey = (outcomes: string[]): string[] => ROWS.map(({ path }, index) => `${path}: ${outcomes[index]}`);
     expect(byKey(found)).toEqual(byKey(expected));
-  }, BUILD_MS_MAX);
+  },
+  BUILD_MS_MAX,
+);
