@@ -1,4 +1,6 @@
-import { counted } from "../../lib/base/mod.ts";
+import { CellError, counted } from "../../lib/base/mod.ts";
+import { olderNodesText } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { checkedHost } from "../remote/remote_option.ts";
@@ -12,6 +14,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { changedDefaults } from "./changed_defaults.ts";
 import { type Target, upgradeOverSsh } from "./over_ssh.ts";
+import { STATUS_MS_MAX } from "./through_agent.ts";
 import { type NodeResult, upgradeCluster } from "./upgrade_cluster.ts";
 
 /** `cell upgrade` */
@@ -36,6 +39,7 @@ export function command(program: Program): AnyCommand {
       const target = targetOf(from, allowDowngrade);
       const sshHosts = ssh.map((host) => checkedHost(host, "--ssh"));
       if (remote !== undefined) await connect(checkedHost(remote, "--remote"));
+      await assertNoOlderNodes();
       await confirmChanges(yes);
       for (const host of sshHosts) await upgradeOverSsh(host, target);
       const results = await upgradeCluster(program, remote ?? THIS_MACHINE, target);
@@ -63,6 +67,13 @@ function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
     return binaries.get(platform)!;
   };
   return { binaryFor, allowsDowngrade };
+}
+
+/** Throws FAILED_PRECONDITION if a member is too old to work with an upgraded node. */
+async function assertNoOlderNodes(): Promise<void> {
+  await using agent = await connectToAgent({ timeoutMs: STATUS_MS_MAX });
+  const older = olderNodesText(await agent.members());
+  if (older !== undefined) throw new CellError("FAILED_PRECONDITION", `upgrading: ${older}. Nothing was changed`);
 }
 
 /** Names the changes that concern the cluster. At a terminal it then asks, so that the user can take their steps first. */

@@ -1,4 +1,4 @@
-/** `test/release/previous` upgrades homes that the released binaries have written themselves. */
+/** `test/release/older` upgrades homes that the released binaries have written themselves. */
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";

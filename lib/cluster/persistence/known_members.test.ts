@@ -8,7 +8,7 @@ import { KnownMembers } from "./known_members.ts";
 const NOBODY = new Set<string>();
 const LONG_MS = 60_000;
 const LISTENS_AT = { addresses: ["192.0.2.1", "2001:db8::1"], gossipPort: 7044, nodePort: 7043 };
-const RECORD = { ...LISTENS_AT, isBehindRouter: false, knowsRoots: true };
+const RECORD = { ...LISTENS_AT, isBehindRouter: false };
 let path: string;
 eachInFolder((folder) => void (path = join(folder, "members.json")));
 afterEach(() => void jest.useRealTimers());

@@ -22,8 +22,6 @@ type Whereabouts = Pick<NodeRecord, "addresses" | "gossipPort" | "nodePort">;
 type Known = Pick<Member, "id" | "name" | "address" | "region" | "zone" | "version" | "isAuthority"> & {
   /** When the member went missing, in milliseconds since 1970; null while it is live. */
   readonly missingSince: number | null;
-  /** Whether the member's agent supports multiple root keys. Absent means false. */
-  readonly knowsRoots?: boolean;
   /** The member's addresses and ports. Null for a node behind NAT. */
   readonly listensAt: Whereabouts | null;
 };
@@ -104,9 +102,9 @@ export class KnownMembers {
   /** Records a member's change, as reported by gossip. */
   see(
     { id, name, address, region, zone, version, isAuthority, state }: Member,
-    { addresses, gossipPort, nodePort, isBehindRouter, knowsRoots = false }:
+    { addresses, gossipPort, nodePort, isBehindRouter }:
       & Whereabouts
-      & Pick<NodeRecord, "isBehindRouter" | "knowsRoots">,
+      & Pick<NodeRecord, "isBehindRouter">,
   ): void {
     const listensAt = isBehindRouter ? null : { addresses, gossipPort, nodePort };
     this.#admitted = this.#admitted.filter((other) => other.id !== id && other.name !== name);
@@ -115,7 +113,7 @@ export class KnownMembers {
     this.#departed.delete(id);
     const before = this.#members.get(id);
     const missingSince = state === "failed" ? before?.missingSince ?? Date.now() : null;
-    const known: Known = { id, name, address, region, zone, version, isAuthority, missingSince, knowsRoots, listensAt };
+    const known: Known = { id, name, address, region, zone, version, isAuthority, missingSince, listensAt };
     if (before !== undefined && JSON.stringify(before) === JSON.stringify(known)) return;
     for (const other of this.#members.values()) {
       if (other.name === name && other.id !== id && missingSince === null) this.#members.delete(other.id);
@@ -155,10 +153,6 @@ export class KnownMembers {
     return [...this.#members.values(), ...this.#recentlyDeparted()].some(({ listensAt }) => listensAt === null);
   }
 
-  knowsRoots(id: string): boolean {
-    return this.#members.get(id)?.knowsRoots === true;
-  }
-
   /**
    * Returns the remembered members that are not `present` in gossip. Empty until the network has been on for
    * `ARRIVAL_MS`.
@@ -166,9 +160,15 @@ export class KnownMembers {
   missing(present: ReadonlySet<string>, onForMs: number): Member[] {
     if (onForMs < ARRIVAL_MS) return [];
     return [...this.#members.values()].filter(({ id }) => !present.has(id)).map((
-      { missingSince, knowsRoots: _knowsRoots, listensAt: _listensAt, ...member },
+      { id, name, address, region, zone, version, isAuthority, missingSince },
     ) => ({
-      ...member,
+      id,
+      name,
+      address,
+      region,
+      zone,
+      version,
+      isAuthority,
       state: "failed",
       sinceMs: missingSince === null ? onForMs : Math.max(0, Date.now() - missingSince),
       instances: 0,

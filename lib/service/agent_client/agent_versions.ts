@@ -1,7 +1,7 @@
 /** Names an agent whose version cannot do what a command asks of it. */
 import { CellError, notStartedError, withReason } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import type { NodeStatus } from "../agent_api/mod.ts";
+import { isOlderNode, type NodeStatus } from "../agent_api/mod.ts";
 
 /** The way on for a machine whose Cell is too old for this version. */
 export const REPLACE_ADVICE =
@@ -12,7 +12,7 @@ export type AgentVersion = Pick<NodeStatus, "node" | "version">;
 
 /** Throws FAILED_PRECONDITION, with the way on, for an agent that this version of Cell does not work with. */
 export function assertSupported({ node, version }: AgentVersion): void {
-  if (!Bun.semver.satisfies(version, "<0.4.0")) return;
+  if (!isOlderNode({ version })) return;
   throw notStartedError(
     "FAILED_PRECONDITION",
     `the agent of ${node} runs Cell ${version}, which is too old for this version. ${REPLACE_ADVICE}`,
