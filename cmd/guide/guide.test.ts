@@ -43,14 +43,6 @@ test.each(["cell-toml", "Cell.toml", "cell toml", "docs/reference/CELL-TOML.md#n
   },
 );
 
-test.each(["cluster", "events", "fleet", "gateway", "network", "operations", "registry-trust"])(
-  "docs/%s.md, which a released binary names, leads to a guide",
-  async (name) => {
-    await using machine = new Machine();
-    expect(await machine.cell(["help", "guide", `docs/${name}.md`])).toMatchObject({ exit: 0, stderr: "" });
-  },
-);
-
 test.each([
   ["help guide instaling", "Did you mean installing"],
   ["help guide zzz", "`cell help guide` lists all topics"],

@@ -2,9 +2,6 @@
 import { basename } from "node:path";
 import { packedPages } from "./embed_pages.ts" with { type: "macro" };
 
-/** Pages that Cell 0.1.0 names in its messages and in the comments of `node.toml`, each with its successor. */
-const RENAMED_TOPICS = new Map([["fleet", "kept-services"], ["operations", "agent"]]);
-
 /** One page of the manual. */
 export interface GuidePage {
   /** The path below `docs`. */
@@ -16,8 +13,7 @@ export interface GuidePage {
 
 /** The topic that a word or a path names: "docs/operating/HTTPS.md#renewal" names "https". */
 export function topicOf(name: string): string {
-  const topic = basename(name.toLowerCase().replace(/#.*/, ""), ".md").replace(/[ ._]/g, "-");
-  return RENAMED_TOPICS.get(topic) ?? topic;
+  return basename(name.toLowerCase().replace(/#.*/, ""), ".md").replace(/[ ._]/g, "-");
 }
 
 /** All pages for users. */

@@ -41,7 +41,7 @@ export function publishCommand(): AnyCommand {
       await buildHere(readBuild(path, { tell: say }), { tell: say });
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
-      const { sayLacking, sayUnreadable, withProposal } = await import("./signed_history_update.ts");
+      const { sayLacking, withProposal } = await import("./signed_history_update.ts");
       const { announceOpen, openTerms, sayClosed } = await import("./open_publication.ts");
       const terms = open && openTerms(anyHost === true);
       const publication = await withProposal(() =>
@@ -86,7 +86,6 @@ export function publishCommand(): AnyCommand {
         say(`mirror ${name} got the source of ${service} too, because you have published ${service} there before`);
       }
       sayLacking(updated);
-      sayUnreadable(updated, pushed);
       if (isFirst) say("your keys are new. Move the authority's key off this machine: cell registry key export FILE");
       if (terms) await announceOpen(publication, terms.host);
       else sayClosed(publication);

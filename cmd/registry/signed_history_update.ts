@@ -38,7 +38,6 @@ export async function amend(
   if (json) await printJson({ authority: history.authority, lines: history.lines.length, mirrors: pushed });
   else say(`${done(outcome)}; pushed to ${counted(pushed.length, "mirror")}`);
   sayLacking(outcome.updated);
-  sayUnreadable(outcome.updated, amendment.mirrors);
   if (failures.length === 0) return;
   const advice =
     "cell registry alive pushes the history again. cell registry trust self --remove --mirror URL forgets a mirror.";
@@ -50,17 +49,6 @@ export function sayLacking(updated: PushedHistory["updated"]): void {
   for (const { name, lacking } of updated.filter((one) => one.lacking.length > 0)) {
     const command = `cell registry publish FOLDER --mirror ${shellWord(name)}`;
     say(`mirror ${name} does not have ${lacking.join(", ")}. To add a service with its source: ${command}`);
-  }
-}
-
-/** Prints which of `mirrors` have the history in a ref that Cell 0.1.0 does not read. */
-export function sayUnreadable(updated: PushedHistory["updated"], mirrors: readonly string[]): void {
-  for (const { name } of updated.filter((one) => !one.isOnMain && mirrors.includes(one.name))) {
-    say(
-      `nodes older than Cell 0.2.0 cannot install from ${name}: they read only its branch main. Cell does not write ` +
-        "to that branch, because the repository is also used for other files. " +
-        "For those nodes, add an empty repository, without a README, as another --mirror",
-    );
   }
 }
 

@@ -74,10 +74,10 @@ export interface BuildOptions {
   /** Gives a source without a `cell.toml` the access list and the sandbox of its service's current release. */
   guardsOf?: (service: string) => Promise<Pick<ServiceConfig, "allow" | "capsid">>;
   /**
-   * Returns the hash of the package that the service runs now. Only a build with this option lists `[cell] secrets` in
-   * the manifest: a package of the registry must have the hash that Cell 0.2.0 builds too.
+   * Whether the package is for a deploy. Only then does the manifest list its secrets, variables and native code: a
+   * published package must keep the hash that earlier releases have built. @default false
    */
-  deployedPackageOf?: (service: string) => Promise<string | undefined>;
+  isForDeploy?: boolean;
   /**
    * Returns the package that the service runs now, with the schemas of its imports. If only types that the code does
    * not use have changed since, the build makes that same package.
@@ -258,7 +258,7 @@ async function packProgram(
 
 async function store(
   service: string,
-  { stage, app, deployedPackageOf, deployedImportsOf }: BuildOptions,
+  { stage, app, isForDeploy, deployedImportsOf }: BuildOptions,
   { config, hasConfig }: Pick<BuiltPackage, "config" | "hasConfig">,
   schema: Schema,
   code: PackedCode,
@@ -295,21 +295,17 @@ async function store(
     ...(swap === undefined ? {} : { swap }),
     ...(isExclusive && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
-    ...(deployedPackageOf && hasTemplates && { hasTemplates }),
-    ...(deployedPackageOf && hasConfig && { variables: lineFingerprints(config.env) }),
+    ...(isForDeploy && hasTemplates && { hasTemplates }),
+    ...(isForDeploy && hasConfig && { variables: lineFingerprints(config.env) }),
     ...(generatedSecrets.length > 0 && { generatedSecrets }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };
-  const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;
-  const nativeCode = deployedPackageOf && code.tree
+  const secrets = isForDeploy && config.secrets?.length ? config.secrets.toSorted() : undefined;
+  const nativeCode = isForDeploy && code.tree
     ? (await import("./native_code.ts")).nativeCodeOf(code, programSettings(config).http?.static)
     : [];
   const tree = ofEntry.image === undefined ? withNativeModules(code.tree, nativeCode) : undefined;
-  // Cell 0.2.0 recorded none of these three. Adding only them would restart an unchanged service.
-  const deployed = (secrets ?? app ?? tree) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;
-  const isDeployed = deployed !== undefined && deployed === packageHash(manifest, files);
-  const added = !isDeployed && { ...secrets && { secrets }, ...app && { app }, ...tree && { tree } };
-  const complete = { ...manifest, ...added };
+  const complete = { ...manifest, ...secrets && { secrets }, ...app && { app }, ...tree && { tree } };
   const earlier = Object.keys(manifest.imports).length > 0 ? await deployedImportsOf?.(service) : undefined;
   const kept = earlier && differOnlyInUnused(earlier.imports, manifest) && { ...complete, imports: earlier.imports };
   return { ...writePackage(kept && packageHash(kept, files) === earlier.sha256 ? kept : complete, files), nativeCode };

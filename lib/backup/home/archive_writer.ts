@@ -15,7 +15,7 @@ import type { BackupEntry } from "./contents/store_interface.ts";
 import { type FilePath, GONE } from "./non_utf8_paths.ts";
 import { openWithin } from "./open_within_folder.ts";
 
-/** The smallest hole that a backup leaves out. Most backups have none, and so stay readable for older versions. */
+/** The smallest hole that a backup leaves out. */
 const HOLE_BYTES_MIN = 64 * KIB;
 const FILE_MODE = 0o600;
 const OWNER_BITS = 0o700;
@@ -30,8 +30,7 @@ export class ArchiveWriter implements Disposable {
   #hasHoles = false;
   readonly #buffer = new Uint8Array(CONTENT_BYTES_MAX);
 
-  /** Without `mayHaveHoles`, all zeros are written out. */
-  constructor(path: string, head: BackupHead, private readonly mayHaveHoles: boolean = true) {
+  constructor(path: string, head: BackupHead) {
     this.#fd = openSync(path, "wx", FILE_MODE);
     this.#write(new TextEncoder().encode(FIRST_LINE));
     this.#writeHead(head);
@@ -88,7 +87,6 @@ export class ArchiveWriter implements Disposable {
   }
 
   #writeContent(content: Uint8Array): void {
-    if (!this.mayHaveHoles) return this.#writePart(content);
     for (const { bytes, areZeros } of runsOf(content, HOLE_BYTES_MIN)) {
       const isHole = areZeros && bytes.length >= HOLE_BYTES_MIN;
       this.#hasHoles ||= isHole;

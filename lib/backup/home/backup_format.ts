@@ -11,7 +11,7 @@ import { KIB, MIB } from "../../base/mod.ts";
  */
 export const FIRST_LINE = "cell backup 1\n";
 /**
- * The first line of a backup with holes, which no Cell up to 0.3.0 reads. Among a file's parts, a length above
+ * The first line of a backup with holes. Among a file's parts, a length above
  * `HOLE_BASE` stands for so many zeros as it exceeds that, and no bytes follow it.
  *
  * The writer knows only at the end whether there are holes. So the checksum begins with `FIRST_LINE` all the same, and

@@ -23,16 +23,13 @@ function writeSparseFile(): Buffer {
   return readFileSync(sparsePath());
 }
 
-test.each([
-  [true, FIRST_LINE_WITH_HOLES],
-  [false, FIRST_LINE],
-])("a sparse file comes back with its holes (the backup may have holes: %p)", async (holes, firstLine) => {
+test("a sparse file comes back with its holes", async () => {
   await using place = new TestHome();
   fillHome("hello");
   const content = writeSparseFile();
-  const { file, bytes } = await writeBackup(join(place.folder, "backup"), { holes });
-  expect(readFileSync(file, "latin1")).toStartWith(firstLine);
-  expect(bytes < MIB).toBe(holes);
+  const { file, bytes } = await writeBackup(join(place.folder, "backup"));
+  expect(readFileSync(file, "latin1")).toStartWith(FIRST_LINE_WITH_HOLES);
+  expect(bytes).toBeLessThan(MIB);
   await restoreBackup(file);
   expect(readFileSync(sparsePath()).equals(content)).toBe(true);
   // Other systems decide for themselves which holes they keep.

@@ -26,8 +26,6 @@ export interface BackupOptions {
   readonly keys?: boolean;
   /** Whether to include the services' data folders and the queued events. @default true */
   readonly data?: boolean;
-  /** Whether the backup may leave runs of zeros out, so that Cell 0.3.0 cannot read it. @default true */
-  readonly holes?: boolean;
 }
 
 /** A backup that was written. */
@@ -48,7 +46,7 @@ export interface WrittenBackup {
  */
 export async function writeBackup(
   path: string,
-  { keys = false, data = true, holes = true }: BackupOptions = {},
+  { keys = false, data = true }: BackupOptions = {},
 ): Promise<WrittenBackup> {
   const file = resolve(path);
   if (carriesSandboxMark()) {
@@ -65,7 +63,7 @@ export async function writeBackup(
     const complete = join(folder, "backup");
     const warnings: string[] = [];
     {
-      using writer = new ArchiveWriter(complete, { node: nodeName(), createdAt: Date.now(), marksDoubts: true }, holes);
+      using writer = new ArchiveWriter(complete, { node: nodeName(), createdAt: Date.now(), marksDoubts: true });
       await using dataSources = new DataSources(file);
       for (const store of STORES.filter((one) => !left.includes(one))) {
         const sources = store === DATA ? await dataSources.find(stateIn(folder)) : undefined;

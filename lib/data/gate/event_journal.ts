@@ -112,7 +112,7 @@ export class EventJournal {
         events.every((_, index) => lists[index]?.length)
           ? { outcomes: lists.map((handlers) => ({ handlers, error: null })), isStored: false }
           : stored,
-      // An agent of Cell 0.2.0 lacks the method.
+      // The outcome of `sending` reports an agent that has failed.
       () => stored,
     );
     return Promise.race([stored, queued]);

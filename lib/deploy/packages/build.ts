@@ -29,7 +29,7 @@ import {
   TaskProgress,
 } from "../model/mod.ts";
 import { carriesOver } from "./carry_over.ts";
-import { deployedImports, deployedPackage } from "./deployed_package.ts";
+import { deployedImports } from "./deployed_package.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { chooseImage } from "./kept_image.ts";
@@ -202,7 +202,7 @@ async function pack(
     // The build asks for the guards only if the source has no cell.toml.
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
     configure: withDefaultSandbox,
-    deployedPackageOf: (service) => deployedPackage(context.agent, service),
+    isForDeploy: true,
     deployedImportsOf: (service) => deployedImports(context.agent, service),
     findImage: async (reference, { name: service }) =>
       (reference === programSettings(source.config).image?.reference ? image : undefined) ??

@@ -16,8 +16,8 @@ export interface CanaryCookie {
   readonly overlap: number;
   /** See `ReleaseAffinity.lot`. */
   readonly lot: number;
-  /** The `SiteAdvice.tag` of the visitor's release. The cookie of Cell 0.2.0 has none. */
-  readonly tag: string | undefined;
+  /** The `SiteAdvice.tag` of the visitor's release. */
+  readonly tag: string;
 }
 
 /** Returns a request's cookie for a service; undefined if it is missing or malformed. */
@@ -25,8 +25,8 @@ export function readCookie(service: string, headers: Headers): CanaryCookie | un
   const name = nameOf(service);
   const cookies = headers.get("cookie");
   if (!cookies?.includes(name)) return undefined;
-  const found = new RegExp(`(?:^|;) *${name}=(\\d{1,9})-(\\d{1,4})(?:-(\\w{1,32}))?(?:;|$)`).exec(cookies);
-  return found === null ? undefined : { overlap: Number(found[1]), lot: Number(found[2]) / LOTS, tag: found[3] };
+  const found = new RegExp(`(?:^|;) *${name}=(\\d{1,9})-(\\d{1,4})-(\\w{1,32})(?:;|$)`).exec(cookies);
+  return found === null ? undefined : { overlap: Number(found[1]), lot: Number(found[2]) / LOTS, tag: found[3]! };
 }
 
 /** Adds the cookie to a response, and keeps the response out of shared caches. */

@@ -44,14 +44,8 @@ test("the next overlap assigns a visitor afresh", () => {
   expect(marked(visit({ ...PAGE, cookie }), HTML, next).get("set-cookie")).toContain("-newer;");
 });
 
-test("the cookie of Cell 0.2.0 keeps its lot, and stays readable for a gateway of that version", () => {
-  const asked = visit({ ...PAGE, cookie: "cell-canary-web=7-9500" });
-  expect(new VisitorRouter().affinityOf(asked, TRIAL)).toEqual({ lot: 0.95 });
-  expect(Object.fromEntries(marked(asked))).toEqual({ ...HTML, "cache-control": "private" });
-});
-
 test("a client that is no browser is split by request, also with a malformed or foreign cookie", () => {
-  for (const cookie of ["", "cell-canary-web=7-1e9", "cell-canary-admin=7-1"]) {
+  for (const cookie of ["", "cell-canary-web=7-1e9-a", "cell-canary-admin=7-1-a"]) {
     expect(visit({ cookie })).toBeUndefined();
   }
 });

@@ -33,9 +33,7 @@ export class VisitorRouter {
     const { service, kind, cookie, isFromOwnPage } = visit;
     const overlap = overlapOf(releases);
     if (overlap === undefined) return kind === "page" ? { lot: this.#drawLot() } : {};
-    if (cookie !== undefined && (cookie.overlap === overlap || cookie.tag === undefined)) {
-      return { lot: cookie.lot, keys: keysOf(cookie.tag, releases) };
-    }
+    if (cookie?.overlap === overlap) return { lot: cookie.lot, keys: keysOf(cookie.tag, releases) };
     if (kind === "page" || (kind === "call" && !isFromOwnPage)) return { lot: this.#drawLot() };
     // The browser has loaded its page before this overlap began.
     const keys = keysOf(this.#previous.get(service), releases) ?? keysOf(cookie?.tag, releases);
@@ -53,9 +51,7 @@ export class VisitorRouter {
     const isPage = kind === "page" && (isHtml(answer) || answer.status === 304);
     if (lot === undefined || kind === "asset" || (kind === "call" && isFromOwnPage)) return;
     if (isCached(headers) && (!isPage || isImmutable(answer))) return;
-    // A cookie without a tag stays: a gateway of Cell 0.2.0 cannot read a tag, and would assign the visitor afresh.
-    const isSet = cookie !== undefined &&
-      (cookie.tag === undefined || (cookie.overlap === overlap && cookie.tag === tag));
+    const isSet = cookie?.overlap === overlap && cookie.tag === tag;
     if (!isSet) setCookie(service, { overlap, lot, tag }, headers);
     else if (kind === "page") makePrivate(headers);
   }

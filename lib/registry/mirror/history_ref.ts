@@ -5,10 +5,7 @@ import { runChild } from "../../host/sys/mod.ts";
 import { authorPath, type PublicKey } from "../core/mod.ts";
 import { type GitAddress, parseGitAddress, type RemoteGitRepository } from "../git/mod.ts";
 
-/**
- * The git ref for authors' histories in a repository that holds nothing else. Cell's release fdf4ef19 reads only this
- * ref.
- */
+/** The git ref for authors' histories in a repository that holds nothing else. */
 export const MAIN_REF = "refs/heads/main";
 /** The git ref for authors' histories in a repository that also holds a project, whose branches must stay untouched. */
 export const AUTHORS_REF = "refs/cell/authors";

@@ -11,7 +11,7 @@ import {
   shortKey,
 } from "../core/mod.ts";
 import { GitMirror, mirrorError, packageRef } from "./git_mirror.ts";
-import { findHistoryRef, MAIN_REF } from "./history_ref.ts";
+import { findHistoryRef } from "./history_ref.ts";
 import { findSnapshots, missingReleases } from "./missing_packages.ts";
 import type { PushJournal } from "./push_journal.ts";
 import { adoptValidParts, damageOf, validPart } from "./valid_history_prefix.ts";
@@ -76,8 +76,6 @@ export interface UpdatedMirror {
   readonly completed: ReadonlySet<string>;
   /** The services for which the mirror lacks a non-withdrawn release, and which this machine does not push to it. */
   readonly lacking: readonly string[];
-  /** Whether the history is on the branch `main`, the only ref in which Cell 0.1.0 finds it. */
-  readonly isOnMain: boolean;
 }
 
 /**
@@ -90,7 +88,6 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
   if (service !== undefined) services.add(service);
   let history: History | undefined;
   let target: Target;
-  let ref: string;
   let isOwnFault = false;
   const edit = async (found: Uint8Array | undefined): ReturnType<Change> => {
     isOwnFault = true;
@@ -116,7 +113,7 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
   try {
     const repository = new RemoteGitRepository(parseGitAddress(name));
     const refs = new Set(await repository.refs());
-    ref = await findHistoryRef(repository, refs, authority, folder);
+    const ref = await findHistoryRef(repository, refs, authority, folder);
     target = { name, repository, refs, completed: new Set() };
     await pushSnapshots(target, snapshots);
     await untilNotLost(async () => {
@@ -140,7 +137,6 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
     name,
     completed: target.completed,
     lacking: [...incomplete.difference(services)],
-    isOnMain: ref === MAIN_REF,
   };
 }
 
