@@ -33,14 +33,20 @@ export function refusedText({ refused }: FleetStatus): string | undefined {
   return counts.length === 0 ? undefined : `this node has dropped records: ${counts.join(", ")}`;
 }
 
+/** Returns the nodes that have data of a service of which no other node has a copy. */
+export function onlyDataOn({ holders, copies = [] }: KeptService): string[] {
+  const isCopied = copies.filter(({ isCurrent }) => isCurrent).length > 1;
+  return isCopied ? [] : holders.filter(({ hasData }) => hasData).map(({ node }) => node);
+}
+
 function serviceRow(kept: KeptService, style: Style): string[] {
-  const { name, keep, up, release, holders, problems, notes, waitsFor } = kept;
+  const { name, keep, up, release, holders, problems, notes } = kept;
   const nodes = holders.filter(({ state, up }) => up > 0 || state === "up" || state === "starting");
-  const isWaiting = holders.some(({ node, state }) => node === waitsFor && state === "missing");
+  const atRisk = onlyDataOn(kept).filter((name) => nodes.some(({ node }) => node === name));
   const remarks = [
     ...(kept.isStopped ? ["stopped"] : []),
     ...problems.map((problem) => style.yellow(firstLine(problem))),
-    ...(waitsFor === undefined || isWaiting ? [] : [`would wait for ${waitsFor}, which has its files`]),
+    ...(atRisk.length === 0 ? [] : [`would not survive the loss of ${nameCell(atRisk)}: its data has no copy`]),
     ...notes.map(firstLine),
   ];
   return [

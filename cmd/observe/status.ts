@@ -6,7 +6,7 @@ import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
 import { networkNotes } from "./network_status_notes.ts";
 import { withSpecies } from "./species_status.ts";
-import { fleetLines } from "./fleet_status_lines.ts";
+import { fleetLines, onlyDataOn } from "./fleet_status_lines.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -73,7 +73,8 @@ async function showFleet(agent: AgentClient, json: true | undefined): Promise<vo
   const fleet = { ...listed, services: await withSpecies(agent, listed.services) };
   const ports = await listedPorts(agent);
   const backup = await askBackup(agent, reportGaps);
-  if (json) return await printJson({ ...fleet, ...ports.length > 0 && { ports }, ...backup && { backup } });
+  const services = fleet.services.map((service) => ({ ...service, onlyDataOn: onlyDataOn(service) }));
+  if (json) return await printJson({ ...fleet, services, ...ports.length > 0 && { ports }, ...backup && { backup } });
   await printLines([
     ...fleetLines(fleet, stdoutStyle()),
     ...portLines(ports),
@@ -112,6 +113,10 @@ export function statusLines(
   const reasons = services.flatMap(({ name, state, reason }) =>
     reason === null ? [] : [`${style.bold(name)} is ${state}: ${reason}`]
   );
+  const atRisk = services.filter(({ hasOnlyData }) => hasOnlyData).map(({ name }) => name);
+  if (atRisk.length > 0) {
+    reasons.push(`${nameList(atRisk)} would not survive the loss of this node: the data has no copy`);
+  }
   return [...about, "", ...titledTable(COLUMNS, rows, style, width), ...(reasons.length === 0 ? [] : ["", ...reasons])];
 }
 

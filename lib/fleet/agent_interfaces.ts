@@ -96,8 +96,11 @@ export interface DeployPort {
    * here.
    */
   sealedOf(service: string): { readonly settings: string; readonly isMarked: boolean } | undefined;
-  /** Whether a service has files in `data/`. */
-  hasData(service: string): boolean;
+  /**
+   * Searches a service's folder on another node, or else on this one, and returns the path of a data file in it, or
+   * null. With `sha256`, the files that this package declares disposable do not count.
+   */
+  dataFile(service: string, node?: string, sha256?: string): Promise<string | null>;
   /** All services that are deployed here. */
   names(): string[];
 }

@@ -5,9 +5,9 @@ import {
   FleetCore,
   type FleetCoreOptions,
   type FleetMember,
+  hasAllReplicas,
   hasWantedData,
   isPersonal,
-  isReplaceAfterChosen,
   isSingle,
   type NodeSpec,
   readRecord,
@@ -154,7 +154,7 @@ export class FleetSession {
     for (const { subject: service, body } of former) {
       if (body.kind !== "holding" || !hasWantedData(body) || host.view(service)?.hasData) continue;
       const size = this.changes.current(service)?.size;
-      if (size === undefined || size.isStopped || !isSingle(size) || isReplaceAfterChosen(size)) continue;
+      if (size === undefined || size.isStopped || !(isSingle(size) || hasAllReplicas(size, body))) continue;
       for (const stop of this.changes.resize(service, { ...size, isStopped: true })) {
         this.core.records.write(service, stop);
       }

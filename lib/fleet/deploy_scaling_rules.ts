@@ -29,13 +29,13 @@ export function withRules(sizing: Sizing, request: KeepRequest, check: RuleCheck
 
 /**
  * Throws FAILED_PRECONDITION if the settings use `near`, which starts replicas close to callers, for a service that
- * cannot have more replicas. `before` are its current settings, and `filesOn` names a node on which it has files.
+ * cannot have more replicas. `before` are its current settings, and `files` is its `dataText`, if it has data.
  */
 export function assertMayFollowCallers(
   service: string,
   { keep, hasCopies, isOnePerNode, policy }: Sizing,
   before: Sizing | undefined,
-  filesOn: string | undefined,
+  files: string | undefined,
 ): void {
   if (decodeRules(policy).rules.nearMs === undefined) return;
   // Refuse a service that has files only if this change adds the `near` setting. If it already had `near`, the files
@@ -45,8 +45,8 @@ export function assertMayFollowCallers(
     ? "it has data, which a further replica would lack"
     : typeof keep !== "number"
     ? `it is kept as ${keep}, which fixes its replicas`
-    : isNew && filesOn !== undefined
-    ? `it has files on ${filesOn}, which a further replica would lack`
+    : isNew && files !== undefined
+    ? `a further replica would lack its data: ${files}`
     : undefined;
   if (why === undefined) return;
   const message = `keeping ${service} near its callers: ${why}. Remove near from [cell.cluster] in cell.toml`;

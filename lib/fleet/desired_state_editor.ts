@@ -2,7 +2,8 @@ import type { KeepAnswer, KeepRequest, ScalingChange } from "../service/agent_ap
 import { CellError, decodeConditions, isMachineTerm, KeyedMutex, notStartedError } from "../base/mod.ts";
 import {
   canaryOf,
-  type Change,
+  dataText,
+  type FoundFiles,
   isDeployedByHand,
   nodesWithWantedData,
   OBSERVE_MS_DEFAULT,
@@ -227,9 +228,10 @@ export class DesiredStateEditor {
     };
     if (where.join() !== asked.where.join()) {
       changes.assertPlaceable(service, sizing);
-      changes.assertDataStays(service, sizing);
       changes.assertOneSetOfFiles(service, sizing);
     }
+    changes.assertDataStays(service, sizing, await this.#searchFiles(session, service, sizing, earlier.package));
+    this.#assertStill(session, service, current);
     changes.assertOnePerNode(service, sizing);
     if (restored && runsAlready) {
       const resized = changes.resize(service, sizing);
@@ -300,11 +302,13 @@ export class DesiredStateEditor {
 
   /** Changes a kept service's replica count, placement or scaling settings. Throws NOT_FOUND. */
   resize(service: string, change: (before: Sizing) => Partial<Sizing>): Promise<void> {
-    return this.#edit(service, ({ changes }) => {
+    return this.#serialized(service, async (session) => {
+      const { changes } = session;
+      const files = await this.#searchFiles(session, service, changes.adjusted(service, change));
       const sizing = changes.adjusted(service, change);
-      changes.assertDataStays(service, sizing);
+      changes.assertDataStays(service, sizing, files);
       changes.assertOnePerNode(service, sizing);
-      return changes.resize(service, sizing);
+      await session.commit(service, changes.resize(service, sizing));
     });
   }
 
@@ -349,9 +353,37 @@ export class DesiredStateEditor {
 
   /** Moves a service's replicas between two nodes. `from` and `to` are node ids. */
   move(service: string, from: string, to: string, leavesData: boolean): Promise<void> {
-    const move = (session: FleetSession) =>
-      session.commit(service, session.changes.move(service, from, to, leavesData));
-    return this.#serialized(service, move, from);
+    return this.#serialized(service, async (session) => {
+      const files = leavesData ? undefined : await this.#searchFiles(session, service);
+      await session.commit(service, session.changes.move(service, from, to, leavesData, files));
+    }, from);
+  }
+
+  /**
+   * Has the nodes of a service search their folders, unless `sizing` leaves its replicas where they are. A status may
+   * lack a file that was written a moment ago. `sha256` is the package of a new release.
+   */
+  async #searchFiles(
+    { core, changes }: FleetSession,
+    service: string,
+    sizing?: Sizing,
+    sha256?: string,
+  ): Promise<FoundFiles> {
+    const files = new Map<string, string | null>();
+    const plan = changes.current(service);
+    const placeOf = ({ keep, where, moves, policy }: Sizing): unknown[] => [keep, where, moves, policy];
+    if ((sizing ?? plan?.size)?.hasCopies || (sizing && plan && Bun.deepEquals(placeOf(sizing), placeOf(plan.size)))) {
+      return files;
+    }
+    const live = reportsOf(service, core.context).values().filter(({ node }) => node.isLive);
+    await Promise.all(live.map(async ({ node: { id }, status }) => {
+      const found = this.options.deploys.dataFile(service, id === core.self.id ? undefined : id, sha256);
+      // The status decides for a node that does not answer, such as one of 0.4.0.
+      const file = await found.catch(() => undefined);
+      if (file !== undefined) files.set(id, file);
+      if (file !== undefined && status.hasData !== (file !== null)) await readRepair(core, service, id);
+    }));
+    return files;
   }
 
   /**
@@ -359,12 +391,13 @@ export class DesiredStateEditor {
    * as they are when it is called.
    */
   async #checked(
-    { changes, core }: FleetSession,
+    session: FleetSession,
     request: KeepRequest,
     species: string,
     check: RuleCheck,
   ): Promise<{ current: Release | undefined; canary: number | undefined; sizing: Sizing; sizingNow(): Sizing }> {
     const { service } = request;
+    const { changes, core } = session;
     const { deploys, leases } = this.options;
     const tried = changes.tried(service, request.package);
     const ofPackage = await deploys.conditionsOf(
@@ -386,9 +419,10 @@ export class DesiredStateEditor {
     const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };
     const sizingNow = () =>
       withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
+    const files = await this.#searchFiles(session, service, sizingNow(), request.package);
     const sizing = sizingNow();
-    const [filesOn] = deploys.hasData(service) ? [core.self] : nodesWithWantedData(reportsOf(service, core.context));
-    assertMayFollowCallers(service, sizing, before?.size, filesOn?.name);
+    const filesOn = nodesWithWantedData(reportsOf(service, core.context)).find(({ id }) => files.get(id) !== null);
+    assertMayFollowCallers(service, sizing, before?.size, filesOn && dataText(service, filesOn, files.get(filesOn.id)));
     if (proved.length === 0 && isDeployedByHand(service, core)) assertPlainTakeover(request);
     if (beside.length > 0) assertMayOverlap(`deploying ${service} beside its other species`, before!.size, sizing);
     if (request.parallel) assertParallel(service, species, proved);
@@ -399,7 +433,7 @@ export class DesiredStateEditor {
     changes.assertPlaceable(service, sizing);
     changes.assertOnePerNode(service, sizing);
     changes.assertOneSetOfFiles(service, sizing);
-    if (!request.leaveData) changes.assertDataStays(service, sizing);
+    if (!request.leaveData) changes.assertDataStays(service, sizing, files);
     // An exactly-one service needs the Raft store for its lease. Do not check for the store if the service has
     // `[cell.data]`, because the deploy command then creates it after its preview.
     if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !sizing.hasCopies) {
@@ -431,10 +465,6 @@ export class DesiredStateEditor {
    */
   async #mergeIfPossible(session: FleetSession, service: string): Promise<void> {
     await this.#merge(session, service).catch(() => {});
-  }
-
-  #edit(service: string, change: (session: FleetSession) => Change): Promise<void> {
-    return this.#serialized(service, (session) => session.commit(service, change(session)));
   }
 
   #serialized<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {

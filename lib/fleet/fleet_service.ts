@@ -105,7 +105,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
 
   async whereabouts(service: string): Promise<Whereabouts> {
     // Validate the name first, because it becomes part of a path.
-    const hasFilesHere = isRecordSubject(service) && this.options.deploys.hasData(service);
+    const hasFilesHere = isRecordSubject(service) && await this.options.deploys.dataFile(service) !== null;
     const core = (await this.options.fleet.loaded())?.core;
     if (core === undefined) return { absence: null, deployedOn: [], filesOn: [], hasFilesHere };
     // Ask for fresh statuses, since a user may have deleted the files after their node's last check.
@@ -160,7 +160,11 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       const count = nodes.filter((node) => !node.spec?.isDrained).length;
       return nodes.includes(session.core.self) ? [{ service, count }] : [];
     });
-    await session.commit("", [session.changes.drain.begin((service) => deploys.hasData(service), leaveData)]);
+    const files = new Map<string, string | null>();
+    for (const service of leaveData ? [] : session.changes.drain.held()) {
+      files.set(service, await deploys.dataFile(service));
+    }
+    await session.commit("", [session.changes.drain.begin((service) => files.get(service) ?? null, leaveData)]);
     yield* this.#steps("draining this node", signal, ({ core, changes }) => {
       if (!core.self.spec!.isDrained) throw new CellError("ABORTED", `draining ${core.self.name}: it was undone`);
       const remaining = changes.drain.held();

@@ -41,7 +41,16 @@ test.each<[string, Files, string[]]>([
   ["Next in a workspace of pnpm", {
     "../pnpm-lock.yaml": "",
     "package.json": { scripts: { ...BUILD, start: "next start -p 4000" }, dependencies: { next: "16" } },
-  }, ['name = "my-shop"', "STANDALONE=true pnpm run build", "node .next/standalone/My Shop/server.js"]],
+  }, [
+    'name = "my-shop"',
+    "STANDALONE=true pnpm run build",
+    "node .next/standalone/My Shop/server.js",
+    'disposable = ["/.next/standalone/My Shop/.next/cache/*"]',
+  ]],
+  ["Laravel", { "public/index.php": "", artisan: "" }, [
+    'disposable = ["/bootstrap/cache/* /storage/framework/cache/* /storage/framework/views/*"]',
+  ]],
+  ["Symfony", { "public/index.php": "", "symfony.lock": "" }, ['writable = ["var/"]', 'disposable = ["/var/cache/*"]']],
   ["Nuxt", { "package.json": { scripts: BUILD, dependencies: { nuxt: "4" } } }, [
     "cell-addons.mjs .output/server {os}",
   ]],

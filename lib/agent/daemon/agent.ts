@@ -141,7 +141,7 @@ export class Agent implements AgentProcess {
   }
 
   status(): NodeStatus {
-    const { cluster, services } = this.parts;
+    const { cluster, services, kept } = this.parts;
     return {
       node: cluster.name,
       pid: process.pid,
@@ -151,7 +151,7 @@ export class Agent implements AgentProcess {
       uptimeMs: performance.now() - this.#startedAtMs,
       heartbeatMs: this.heartbeatMs,
       network: cluster.condition,
-      services: services.statuses(),
+      services: services.statuses().map((one) => kept.hasOnlyData(one) ? { ...one, hasOnlyData: true } : one),
     };
   }
 }

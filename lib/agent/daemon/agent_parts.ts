@@ -7,7 +7,7 @@ import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
 import { SyncService } from "../copies/mod.ts";
-import { FleetWiring, hasData, heldBackOf, peerSources } from "../orchestration/mod.ts";
+import { FleetWiring, heldBackOf, peerSources } from "../orchestration/mod.ts";
 import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../history/mod.ts";
 import { NodeImages } from "../images/mod.ts";
 import { CallAdapter, HostAdapter, LendAdapter } from "../open_network/mod.ts";
@@ -93,7 +93,7 @@ export class AgentParts {
       artifacts: this.kept.artifacts.manager,
       restored: this.#restored,
       readersOf: (service) => this.kept.artifacts.readersOf(service),
-      hasData,
+      hasData: (service) => this.kept.hasData(service),
       hasCopy: (service) => leases.node?.copies.get(service)?.disk.state !== undefined,
       downloadImage: (image, platforms) => images.download(image, platforms),
       command: options.backupCommand ?? [],

@@ -24,7 +24,7 @@ import { SpeciesMonitor } from "./species/species_monitor.ts";
 import { SpeciesService } from "./species/species_service.ts";
 import { StandInSockets } from "./species/stand_in_sockets.ts";
 import { readBlob } from "../../image/store/mod.ts";
-import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
+import { REGISTRY_LOGIN_SECRET, roleOf } from "../../package/mod.ts";
 import type { NodeImages } from "../images/mod.ts";
 import { ImagesService } from "./images/images_service.ts";
 import { KeptImages } from "./images/kept_images.ts";
@@ -33,7 +33,7 @@ import { GeneratedSecretsService } from "./secrets/generated_secrets_service.ts"
 import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
 import { provenVariables } from "./proven_release.ts";
 import { hideSecrets } from "../../host/logs/mod.ts";
-import { SECRET_NAMES_VARIABLE } from "../../service/agent_api/mod.ts";
+import { SECRET_NAMES_VARIABLE, type ServiceStatus } from "../../service/agent_api/mod.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" | "restoreWait" | "restoredDataAt"> {
@@ -116,7 +116,7 @@ export class FleetWiring {
       isHere: (name) => deployed.get(name)?.stopped === false,
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
-    const deploys = new DeployChecks(local, cluster, artifacts);
+    const deploys = new DeployChecks(local, cluster, artifacts, host.files);
     this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.handlers = this.#createHandlers(deploys, merger);
@@ -236,6 +236,17 @@ export class FleetWiring {
     const phase = this.fleet.desiredState(service)?.code.phase;
     const isRollingOut = phase && phase === "rolling";
     return { ...variables, ...provenVariables(release, isRollingOut) };
+  }
+
+  /** Whether a service has data on this node, or may have. */
+  hasData(service: string): boolean {
+    return this.#executor.hasData(service) ?? true;
+  }
+
+  /** Whether a service has data on this node of which no other node has a copy. A role copies its files itself. */
+  hasOnlyData({ name, releases }: ServiceStatus): boolean {
+    return this.#executor.hasData(name) === true && releases.every((one) => roleOf(one.package) === undefined) &&
+      (this.fleet.plan(name)?.copies?.candidates.length ?? 0) <= 1;
   }
 
   /** The packages of the releases that the cluster remembers, newest first. */

@@ -6,8 +6,8 @@
  *   `FleetArtifacts`. `orders/takeover.ts` remembers a deployment by hand until the kept release that replaces it has
  *   been rolled out. `DeployChecks` validates a deploy to the cluster, and `PreviewService` says what it would change.
  *   `LocalCommandRedirect` sends methods such as `scale` and `stop` to the cluster when they name a kept service, and
- *   `FailoverWait` holds callers back while an `exactly-one` service moves to another node. `orders/service_files.ts`
- *   says whether a service has files of its own, and `FirstFileWatcher` notices the first one.
+ *   `FailoverWait` holds callers back while an `exactly-one` service moves to another node. `ServiceFiles` says
+ *   whether a service has data: `DataSearch` defines it, and `DataWatch` notices the first file.
  * - `applications/`: the agent's methods for the history, the lock, the stages and the hosts of an application.
  * - `images/`: the agent's methods for images, and the nodes that get a kept service's image before they need it.
  * - `secrets/`: the methods of `cell secret`, generated secrets, and the sealed settings of services deployed by hand.
@@ -15,4 +15,3 @@
  */
 export { FleetWiring, heldBackOf } from "./fleet_wiring.ts";
 export { peerSources } from "./images/peer_sources.ts";
-export { hasData } from "./orders/service_files.ts";

@@ -101,7 +101,7 @@ test("no node stands in for a last owner whose files a power cut has taken", () 
   world.store.isDown = true;
   expectRunsOn(world, undefined);
   expect(() => home.member.move(SERVICE, home.member, follower.member)).toThrow("--leave-data");
-  expect(() => home.member.changes.drain.begin(() => false, true)).toThrow("cell move --leave-data");
+  expect(() => home.member.changes.drain.begin(() => null, true)).toThrow("cell move --leave-data");
   world.repair();
   world.until(() => world.serving === follower, "the follower's copy is not used");
 });

@@ -118,7 +118,7 @@ test("a third member ends the reservation, but not while the store is away", () 
 inLongRun("data that has failed over to the only public node does not return to a board", () => {
   const world = started([CURRENT, PUBLIC, CURRENT]);
   const [board, vps, other] = world.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
-  other.member.commit("", [other.member.changes.drain.begin(() => true, false)]);
+  other.member.commit("", [other.member.changes.drain.begin(() => "notes.db", false)]);
   world.run(5 * SECOND);
   board.cutPower();
   world.until(() => world.serving === vps && hasReservation(world), "the public node does not take over");

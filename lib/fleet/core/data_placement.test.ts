@@ -43,13 +43,43 @@ test.each([1, "exactly-one"] as const)("keep %j waits for its files through rest
   expect(world.running("hello")).toEqual([`${home!.name} v2`]);
 });
 
-test("the autoscaler starts no replica while the service waits for its files", () => {
+test("the autoscaler adds replicas only on the node with the files", () => {
   const { world, holders: [home], others: [other] } = withFiles({ nodes: 2 });
+  for (const { core } of world.nodes) core.setExtras("hello", new Map([[home!.id, 1], [other!.id, 1]]));
+  world.run(10 * SECOND);
+  expect(home!.status("hello").up).toBe(2);
   home!.crash();
   world.run(1 * MINUTE);
-  other!.core.setExtras("hello", new Map([[other!.id, 1]]));
-  world.run(1 * MINUTE);
-  expect(world.starts).toEqual([]);
+  expect(startedOn(world)).toEqual([home!.name]);
+});
+
+test("the replicas of a single machine stay with their files after a join, and wait for them", () => {
+  const { world, holders: [home] } = withFiles({ nodes: 2, later: 1 });
+  const ask = (keep: Sizing["keep"]) => () =>
+    home!.changes.assertDataStays("hello", home!.changes.sizing("hello", { keep }));
+  expect(ask("every-node")).toThrow("a node that joins would start without its data");
+  expect(ask(2)).not.toThrow();
+  home!.resize("hello", { keep: 2 });
+  world.settle();
+  world.nodes[1]!.start();
+  world.run(30 * SECOND);
+  expect(ask(2)).not.toThrow();
+  expect(ask(3)).toThrow("bob would start without its data");
+  home!.crash();
+  world.run(3 * MINUTE);
+  expect(startedOn(world)).toEqual([home!.name]);
+  expect(world.nodes[1]!.status("hello").problems).toEqual([expect.stringContaining(`it waits for ${home!.name}`)]);
+});
+
+test("a service that began on several nodes gets more of them, also after a count of 0", () => {
+  const { world, holders: [first] } = withFiles({ nodes: 3 }, { keep: 2 });
+  const scale = (keep: number): void => {
+    first!.changes.assertDataStays("hello", first!.changes.sizing("hello", { keep }));
+    first!.resize("hello", { keep });
+    world.run(20 * SECOND);
+  };
+  for (const keep of [0, 2, 3]) scale(keep);
+  expect(world.replicaNodes("hello")).toHaveLength(3);
 });
 
 test("the other nodes know of a first file that was written 20 ms before a power cut", () => {
@@ -70,12 +100,14 @@ test("a node hands over a file that nothing has announced before it says goodbye
 });
 
 test.each([{ isReplaceAfterSet: true }, { replaceAfterMs: 29 * SECOND }])(
-  "with %j the service waits that long, and two sets of files are a problem until one is left",
+  "with %j the service waits too, and two sets of files are a problem until one is left",
   (sizing) => {
     const { world, holders: [home], others: [other] } = withFiles({ nodes: 2 }, sizing);
-    expect(other!.status("hello").waitsFor).toBeUndefined();
+    expect(other!.status("hello").waitsFor).toBe(home!.name);
     home!.crash();
-    expect(world.until(() => world.starts.length > 0, "a replacement")).toBeWithin(29 * SECOND, 50 * SECOND);
+    world.run(3 * MINUTE);
+    expect(world.starts).toEqual([]);
+    other!.host.deployByHand("hello", packageOf("by-hand"));
     other!.host.write("hello");
     home!.start();
     world.run(30 * SECOND);
@@ -184,7 +216,7 @@ test("the advice for --leave-data names the files that the target has already", 
   expect(() => first!.move("hello", second!, first!, false))
     .toThrow(`--leave-data starts it with the other files that ${first!.name} has`);
   const ifThere = `--leave-data starts it without them. If it goes to ${first!.name}, it uses the other files there`;
-  expect(() => second!.changes.drain.begin(() => true, false)).toThrow(ifThere);
+  expect(() => second!.changes.drain.begin(() => "notes.db", false)).toThrow(ifThere);
   const elsewhere = first!.changes.sizing("hello", { where: [`node=${first!.name}`] });
   expect(() => first!.changes.assertDataStays("hello", elsewhere)).toThrow(ifThere);
   second!.crash();
@@ -211,10 +243,12 @@ test("the files that a smaller number leaves behind are no problem", () => {
   expect(ann!.status("hello")).toMatchObject({ problems: [], notes: [expect.stringContaining("are not in use")] });
 });
 
-test.each([2, "every-node"] as const)("keep %j is refused while one replica waits for its files", (keep) => {
+test.each([2, "every-node"] as const)("keep %j is refused for one replica with files, also while it waits", (keep) => {
   const { world, holders: [home], others: [other] } = withFiles({ nodes: 2 });
-  const ask = () => other!.changes.assertDataStays("hello", other!.changes.sizing("hello", { keep }));
-  expect(ask).not.toThrow();
+  const ask = (file: string | null = "notes.db") =>
+    other!.changes.assertDataStays("hello", other!.changes.sizing("hello", { keep }), new Map([[home!.id, file]]));
+  expect(ask).toThrow(new RegExp(`on ${home!.name}, such as "notes.db".*\\[cell.data\\].*disposable`));
+  expect(() => ask(null)).not.toThrow();
   home!.crash();
   world.run(20 * SECOND);
   expect(ask).toThrow(`cell move hello ${home!.name} ${other!.name} --leave-data`);

@@ -1,7 +1,7 @@
 /**
  * Places a service according to where its files are. Without `[cell.data]`, files are not copied between nodes. A
- * single-replica service that started on another node would write to a second, diverging set of files, so it stays on
- * the node with the first set.
+ * replica that started on another node would write to a second, diverging set of files, so the service stays on the
+ * node with the first set.
  */
 import { unmetCondition } from "../../base/mod.ts";
 import type { MemberNode } from "./fleet_membership.ts";
@@ -12,13 +12,8 @@ import type { Plan, Report } from "./service_plan.ts";
  * Reports whether a user has set `replace_after`. Records from earlier versions of Cell lack the flag, so a non-default
  * value counts too.
  */
-export function isReplaceAfterChosen(size: Pick<SizeRecord, "isReplaceAfterSet" | "replaceAfterMs">): boolean {
+function isReplaceAfterChosen(size: Pick<SizeRecord, "isReplaceAfterSet" | "replaceAfterMs">): boolean {
   return size.isReplaceAfterSet || size.replaceAfterMs !== DEFAULT_REPLACE_AFTER_MS;
-}
-
-/** Returns how long a single-replica service waits for the absent node with its files before it starts elsewhere. */
-export function filesWaitMs(size: SizeRecord): number {
-  return isReplaceAfterChosen(size) ? size.replaceAfterMs : Infinity;
 }
 
 /** Whether a move has taken the service off a node. */
@@ -91,24 +86,32 @@ export function leftCopiesOf(size: SizeRecord, reports: readonly Report[]): Repo
     .sort((one, other) => other.status.copy!.epoch - one.status.copy!.epoch || (one.node.id < other.node.id ? -1 : 1));
 }
 
-/**
- * Returns the node whose files a single-replica service must use; the service waits if that node is down. Undefined if
- * it may run anywhere.
- */
-export function dataNodeOf(size: SizeRecord, reports: readonly Report[], nowMs: number): MemberNode | undefined {
-  if (!isSingle(size)) return undefined;
-  const withData = dataReportsOf(size, reports);
-  const all = withData.length > 0 ? withData : leftCopiesOf(size, reports);
-  const waitMs = filesWaitMs(size);
-  // Prefer a live node that has already replaced the absent one and has files. Otherwise a restarted agent, which
-  // counts the absence from zero, would wait for the absent node again.
-  const replacement = waitMs === Infinity ? undefined : all.find(({ node, status }) => node.isLive && status.isHeld);
-  return (replacement ?? all.find(({ node }) => node.isLive || nowMs < node.goneSinceMs + waitMs))?.node;
+/** Whether a node runs all replicas of a service, as a single machine does. Its files are then the only ones. */
+export function hasAllReplicas(size: SizeRecord, { isHeld, share }: NodeStatus): boolean {
+  return isHeld && typeof size.keep === "number" && share >= size.keep;
 }
 
-/** Whether a service waits without a time limit for the node with its files. */
-export function isWaitingForFiles({ size, dataNode }: Pick<Plan, "size" | "dataNode">): boolean {
-  return dataNode?.isLive === false && filesWaitMs(size) === Infinity;
+/**
+ * Returns the node with the only files of a service. All replicas run there, or wait for that node. Undefined if the
+ * service may run anywhere: it has no data, or each of several nodes has a folder of its own.
+ */
+export function dataNodeOf(size: SizeRecord, reports: readonly Report[]): MemberNode | undefined {
+  const withData = dataReportsOf(size, reports);
+  if (!isSingle(size)) {
+    const [only, ...others] = reports.filter(({ status }) => status.isHeld && status.share > 0);
+    return others.length === 0 && withData.includes(only!) && hasAllReplicas(size, only!.status)
+      ? only!.node
+      : undefined;
+  }
+  const all = withData.length > 0 ? withData : leftCopiesOf(size, reports);
+  // A node of 0.4.0 replaces an absent one after a chosen `replace_after`. Do not stop a replacement that has files.
+  const replacement = isReplaceAfterChosen(size) && all.find(({ node, status }) => node.isLive && status.isHeld);
+  return (replacement || all[0])?.node;
+}
+
+/** Whether a service waits for the node with its files. */
+export function isWaitingForFiles({ dataNode }: Pick<Plan, "dataNode">): boolean {
+  return dataNode?.isLive === false;
 }
 
 /**

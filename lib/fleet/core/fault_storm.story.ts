@@ -39,7 +39,7 @@ function keepOneUp(world: SimulatedFleet): void {
   world.onEnd = (node, { service, isUp }) => {
     const { releases, size, dataNode } = node.core.plan(service)!;
     // A service must not run without its files while their node is away.
-    if (isWaitingForFiles({ size, dataNode })) return;
+    if (isWaitingForFiles({ dataNode })) return;
     if (!isUp || releases.length === 0 || size.isStopped || world.nowMs - world.crashedAtMs < UNNOTICED_MS) return;
     expect(world.running(service).length, `${node.name} ends the last ${service} at ${world.nowMs}`).toBeGreaterThan(1);
   };

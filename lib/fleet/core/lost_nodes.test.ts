@@ -146,17 +146,15 @@ test("a join moves services without downtime, but none with data", () => {
   expect([world.running("plain"), world.running("stores")]).toEqual([["bob v1"], ["ann v1"]]);
 });
 
-test("a replacement that starts empty is reported, and gives way when the node with the older data returns", () => {
+test("a replica that a move starts empty is reported", () => {
   const { world, holders: [first], others: [second] } = withHello({ nodes: 2 }, { replaceAfterMs: 1 * SECOND });
   first!.host.data.add("hello");
   world.run(11 * SECOND);
   first!.crash();
+  world.run(1 * MINUTE);
+  second!.move("hello", first!, second!, true);
   world.settle();
   expect(second!.status("hello").notes).toEqual([`${second!.name} started without the data on ${first!.name}`]);
-  second!.host.data.add("hello");
-  first!.start();
-  world.settle();
-  expect(world.replicaNodes("hello")).toEqual([first!]);
 });
 
 test("a restart that has lost a conflict is not done again", () => {

@@ -6,7 +6,7 @@ import { unfitOf } from "./service_status_report.ts";
 import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 import { desiredStateOf } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
-import { dataStaysText, refusal, stoppedText, unfitError } from "./change_refusals.ts";
+import { dataText, leaveDataText, refusal, stoppedText, unfitError } from "./change_refusals.ts";
 
 /** Checks that the kept services can leave this node, for `cell drain`. The caller publishes the record. */
 export class NodeDrain {
@@ -14,9 +14,9 @@ export class NodeDrain {
 
   /**
    * Returns this node's spec, marked as drained. Throws FAILED_PRECONDITION if one of its services can run on no other
-   * node, or would leave its data behind without `leavesData`.
+   * node, or would leave its data behind without `leavesData`. `dataFile` returns a service's data file on this node.
    */
-  begin(hasData: (service: string) => boolean, leavesData: boolean): NodeSpec {
+  begin(dataFile: (service: string) => string | null, leavesData: boolean): NodeSpec {
     const { self } = this.core;
     const held = this.held();
     this.#assertDrainable(held);
@@ -30,9 +30,10 @@ export class NodeDrain {
     }
     const withData = leavesData
       ? []
-      : held.filter((service) => this.core.plan(service)?.copies === undefined && hasData(service));
+      : held.filter((service) => this.core.plan(service)?.copies === undefined && dataFile(service) !== null);
     if (withData.length > 0) {
-      throw refusal(`draining ${self.name}: ${withData.join(", ")}: ${dataStaysText(this.core, withData, [self])}`);
+      const reasons = withData.map((service) => `${service}: ${dataText(service, self, dataFile(service))}.`);
+      throw refusal(`draining ${self.name}: ${reasons.join("\n")} ${leaveDataText(this.core, withData, [self])}`);
     }
     return { ...self.spec!, isDrained: true };
   }

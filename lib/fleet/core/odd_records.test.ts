@@ -85,7 +85,7 @@ function readEverything({ core, secrets, changes }: SimulatedAgent): void {
     core.report(plan);
     copyNodesOf(plan, core.self, 3, [], core.context);
   }
-  tolerating(CellError, () => changes.drain.begin(() => false, false));
+  tolerating(CellError, () => changes.drain.begin(() => null, false));
   new SiteOwners(recordedClaims(core.context, core.self.id)).sites();
   new AppJournal(core, sha256OfText).members();
   // The agent builds paths from the names of services.

@@ -49,10 +49,10 @@ import {
   withoutRepeats,
 } from "./service_record_edits.ts";
 import { type Plan, type Report, reportsOf } from "./service_plan.ts";
-import { desiredStateOf } from "./service_planner.ts";
+import { desiredStateOf, nodesUnder } from "./service_planner.ts";
 import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
 import { askedOf } from "./size_trial.ts";
-import { dataStaysText, refusal, unfitError } from "./change_refusals.ts";
+import { dataText, type FoundFiles, leaveDataText, refusal, unfitError } from "./change_refusals.ts";
 import { NodeDrain } from "./node_drain.ts";
 import { movedSizing } from "./service_move.ts";
 import { ROLLBACK_OBSERVE_MS, SECRETS_OBSERVE_MS_MIN } from "./rollback_trial.ts";
@@ -178,22 +178,24 @@ export class ServiceChanges {
 
   /**
    * Throws FAILED_PRECONDITION if the settings would start a service without its files: new conditions exclude the node
-   * with the files, a first deploy cannot use that node, or more replicas would start while it is down.
+   * with the files, a first deploy cannot use that node, or another node would get a replica with an empty folder. Every
+   * change of a service's settings passes here. A node that `files` has searched in vain counts as having no data.
    */
-  assertDataStays(service: string, sizing: Sizing): void {
+  assertDataStays(service: string, sizing: Sizing, files: FoundFiles = new Map()): void {
     const plan = this.current(service);
-    if (plan !== undefined && isWaitingForFiles(plan) && !isSingle(sizing)) {
+    if (plan !== undefined && isWaitingForFiles(plan) && !isSingle(sizing) && sizing.keep !== plan.size.keep) {
       throw refusal(`keeping more than one replica of ${service}: ${waitText(plan, this.core.context)}`);
     }
     if (plan?.copies !== undefined && !sizing.hasCopies) assertOwnerStays(plan);
-    const left = this.#nodesLeft(service, sizing);
-    if (left.length === 0) return;
+    const left = this.#nodesLeft(service, sizing).filter(({ id }) => files.get(id) !== null);
+    if (left.length === 0) return this.#assertNoEmptyFolder(service, sizing, files);
     const asked = sizing.where.filter((condition) => !isMachineTerm(condition));
     const names = left.filter(({ labels }) => unmetCondition(asked, labels) !== undefined).map(({ name }) => name);
     const why = names.length > 0
       ? `--where takes it off ${names.sort().join(", ")}`
       : left.map((node) => `${node.name} ${unfitness(node, sizing.where, [this.core.self])}`).sort().join(", ");
-    throw refusal(`keeping ${service}: ${why}: ${dataStaysText(this.core, [service], left)}`);
+    const data = dataText(service, left[0]!, files.get(left[0]!.id));
+    throw refusal(`keeping ${service}: ${why}: ${data}. ${leaveDataText(this.core, [service], left)}`);
   }
 
   /**
@@ -392,8 +394,29 @@ export class ServiceChanges {
    * Returns the records that move a service. Throws FAILED_PRECONDITION if `from` has no replicas, `to` cannot run the
    * service, or data would stay behind without `leavesData`.
    */
-  move(service: string, from: string, to: string, leavesData: boolean): Change {
-    return this.resize(service, movedSizing(this.core, this.require(service), { from, to, leavesData }, this.newId));
+  move(service: string, from: string, to: string, leavesData: boolean, files: FoundFiles = new Map()): Change {
+    const request = { from, to, leavesData, files };
+    return this.resize(service, movedSizing(this.core, this.require(service), request, this.newId));
+  }
+
+  /** Throws if a service whose files are all on one node would get a replica on a node that has no folder in use. */
+  #assertNoEmptyFolder(service: string, sizing: Sizing, files: FoundFiles): void {
+    const { context, self } = this.core;
+    const plan = this.current(service);
+    const size = nextSize(undefined, sizing, this.newId());
+    const reports = reportsOf(service, context);
+    const [only, other] = dataReportsOf(size, reports.values());
+    const isPlacedByFiles = plan !== undefined && plan.releases.length > 0 && plan.copies === undefined;
+    const home = isPlacedByFiles ? plan.dataNode : other === undefined ? only?.node : undefined;
+    if (home === undefined || files.get(home.id) === null || isSingle(sizing)) return;
+    if (isPlacedByFiles && sizing.keep === plan.size.keep && Bun.deepEquals(sizing.moves, plan.size.moves)) return;
+    // A service that has run on several nodes may return to its folders there, as after `cell scale NAME 0`.
+    const hasFolder = ({ node, status }: Report): boolean => status.hasData && !isTakenOff(size, node, status);
+    const others = nodesUnder({ service, size, authors: [self] }, home, context).filter((node) => node !== home);
+    const empty = others.find(({ id }) => !reports.has(id) || !hasFolder(reports.get(id)!));
+    if (empty === undefined && (sizing.keep !== "every-node" || others.length > 0)) return;
+    const why = `${empty?.name ?? "a node that joins"} would start without its data, so callers would see two sets`;
+    throw refusal(`keeping ${service} on several nodes: ${why}: ${dataText(service, home, files.get(home.id))}`);
   }
 
   /** Whether a failed rollback to `earlier` can be undone. */

@@ -10,20 +10,21 @@ import { movesAfter } from "./service_record_edits.ts";
 import type { Plan } from "./service_plan.ts";
 import { planOf } from "./service_planner.ts";
 import { trialAfterMove } from "./size_trial.ts";
-import { DATA_STAYS, refusal, stoppedText } from "./change_refusals.ts";
+import { dataText, type FoundFiles, refusal, stoppedText } from "./change_refusals.ts";
 
 /** A `cell move` between two nodes, given by id. */
 export interface MoveRequest {
   readonly from: string;
   readonly to: string;
   readonly leavesData: boolean;
+  readonly files: FoundFiles;
 }
 
 /** Returns a service's settings after a move. Throws like `ServiceChanges.move`. */
 export function movedSizing(
   core: FleetState,
   plan: Plan,
-  { from, to, leavesData }: MoveRequest,
+  { from, to, leavesData, files }: MoveRequest,
   newId: () => VersionId,
 ): Sizing {
   const { service } = plan;
@@ -49,7 +50,7 @@ export function movedSizing(
     }
     if (plan.size.isStopped && !hasUsableCopy(plan.reports.get(to))) refuse(stoppedText(service));
   } else if (!leavesData && (plan.dataNode === source || plan.reports.get(from)?.status.hasData)) {
-    refuse(`${DATA_STAYS}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
+    refuse(`${dataText(service, source!, files.get(from))}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
   }
   const movesId = newId();
   const sharesWith = (moves: SizeRecord["moves"]) =>

@@ -84,7 +84,7 @@ export interface Plan extends DesiredState {
   /** The nodes that were eligible for placement. */
   readonly candidates: readonly MemberNode[];
   readonly pins: readonly Move[];
-  /** The node with the files of a service that has one replica. The service runs there, or waits for it. */
+  /** The node with the only files of a service. All its replicas run there, or wait for it. */
   readonly dataNode: MemberNode | undefined;
   /** The placement by data copies, for a service with `[cell.data]`. Set instead of `dataNode`. */
   readonly copies: CopyPlan | undefined;

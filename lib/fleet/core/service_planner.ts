@@ -5,7 +5,6 @@ import {
   areFilesLeft,
   dataNodeOf,
   dataReportsOf,
-  filesWaitMs,
   hasWantedData,
   isBackSinceMove,
   isMoveSource,
@@ -63,9 +62,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const extras = code.canary === undefined ? undefined : recorded.extras;
   const before = size.trial && planOf({ ...desired, size: undone, extras }, context);
   const copies = releases.length === 0 ? undefined : copyPlanOf(desired, reports, context);
-  const dataNode = releases.length === 0 || copies !== undefined
-    ? undefined
-    : dataNodeOf(size, [...reports.values()], context.nowMs);
+  const dataNode = releases.length === 0 || copies !== undefined ? undefined : dataNodeOf(size, [...reports.values()]);
   const pins = copies?.candidates.map(({ id }) => ({ node: id, replicas: 1 })) ??
     [...dataNode === undefined ? [] : [{ node: dataNode.id, replicas: 1 }], ...pinsOf(size, reports)];
   const among = (nodes: readonly MemberNode[]) => sharesOf(desired, pins, nodes, context.sha256);
@@ -81,7 +78,9 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   };
 
   const [candidates, ownShares] = usable(
-    releases.length === 0 ? [] : copies?.candidates ?? candidatesOf(desired, reports, dataNode, context),
+    releases.length === 0
+      ? []
+      : copies?.candidates ?? (dataNode ? [dataNode] : candidatesOf(desired, reports, context)),
   );
   const shares = new Map(ownShares);
   // Normally no other node stands in for a failing node that has the service's data. Allow it if the data is replicated
@@ -110,9 +109,6 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
   for (const [node, count] of typeof size.keep === "number" && !size.isFixed ? desired.extras ?? [] : []) {
     if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
-    // While the node with the service's files is offline, add no autoscaled replica to a node that does not have the
-    // service yet. It would start without the files.
-    if (dataNode?.isLive === false && !reports.get(node)?.status.isHeld) continue;
     shares.set(node, (shares.get(node) ?? 0) + count);
     wanted += count;
   }
@@ -126,7 +122,22 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
 
 /** When the replicas of a missing node go to other nodes; Infinity for never. */
 export function replacedAtMs({ size, dataNode }: Pick<Plan, "size" | "dataNode">, node: MemberNode): number {
-  return node.goneSinceMs + (node.id === dataNode?.id ? filesWaitMs(size) : size.replaceAfterMs);
+  return node.id === dataNode?.id ? Infinity : node.goneSinceMs + size.replaceAfterMs;
+}
+
+/** Returns the nodes on which `wanted` would put replicas if all nodes were up, and the first one stayed on `home`. */
+export function nodesUnder(
+  wanted: Pick<DesiredState, "service" | "size" | "authors">,
+  home: MemberNode,
+  context: PlanContext,
+): MemberNode[] {
+  const { service, size, authors } = wanted;
+  const nodes = [...context.membership.values()].filter((node) =>
+    node === home || !unfitness(node, size.where, authors)
+  );
+  const pins = [{ node: home.id, replicas: 1 }, ...pinsOf(size, reportsOf(service, context))];
+  const shares = sharesOf(wanted, pins, nodes, context.sha256);
+  return nodes.filter(({ id }) => shares.has(id));
 }
 
 /**
@@ -173,13 +184,12 @@ function newcomersOf(
 }
 
 /**
- * Returns the nodes on which a service may be placed: live nodes that meet its conditions, absent nodes that have it
- * and are within `replace_after`, and the node with its files.
+ * Returns the nodes on which a service may be placed: live nodes that meet its conditions, and absent nodes that have
+ * it and are within `replace_after`.
  */
 function candidatesOf(
   { size, authors }: DesiredState,
   reports: Plan["reports"],
-  dataNode: MemberNode | undefined,
   { membership, nowMs }: PlanContext,
 ): MemberNode[] {
   const isAwaited = ({ id, goneSinceMs }: MemberNode): boolean =>
@@ -192,8 +202,7 @@ function candidatesOf(
     return staysWithData ? size.where.filter((condition) => programsIn([condition]).length === 0) : size.where;
   };
   return [...membership.values()].filter((node) =>
-    node === dataNode ||
-    ((node.isLive || isAwaited(node)) && unfitness(node, conditionsFor(node), authors) === undefined)
+    (node.isLive || isAwaited(node)) && unfitness(node, conditionsFor(node), authors) === undefined
   );
 }
 
@@ -221,7 +230,7 @@ function pinsOf(size: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] 
 }
 
 function sharesOf(
-  { service, size: { keep, spread, isOnePerNode } }: DesiredState,
+  { service, size: { keep, spread, isOnePerNode } }: Pick<DesiredState, "service" | "size">,
   pins: readonly Move[],
   nodes: readonly MemberNode[],
   sha256: Sha256,

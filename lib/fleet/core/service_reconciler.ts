@@ -419,7 +419,7 @@ export class ServiceReconciler {
       isSettled: local !== undefined && local.isUp && local.isSettled && !local.isHeldBack,
       isLeaving: !plan.shares.has(self.id),
       hasLease: this.#wantsLease === true && this.options.leases.holds(this.service),
-      hasData: local?.hasData ?? this.options.host.hasData(this.service),
+      hasData: local?.hasData ?? this.options.host.hasData(this.service) ?? before.hasData,
       isDataWanted: isOwn ? isSingle(plan.size) : isDataStillWanted(input),
       isByHand: false,
       isTakenOver: isNew ? isByHand : before.isTakenOver && !isReplaced,
@@ -480,7 +480,7 @@ export function unheldStatus(
   { host, wallMs }: Pick<ReconcilerOptions, "host" | "wallMs">,
 ): NodeStatus {
   // Ignore the files of a built-in role, which do not affect placement: the Raft store replicates its own.
-  const hasData = local === undefined ? host.hasData(service) : local.hasData && !local.isRole;
+  const hasData = !local?.isRole && (local?.hasData ?? host.hasData(service) ?? before.hasData);
   const isByHand = local !== undefined;
   if (!hasData) return { ...EMPTY_STATUS, isByHand };
   const sinceMs = local?.createdAtMs ?? (before.isHeld || before.isByHand ? wallMs() : before.sinceMs);

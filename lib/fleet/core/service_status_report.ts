@@ -24,7 +24,7 @@ import { attemptText } from "./attempt_codec.ts";
 import { canaryOf, isCanaryStopped } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
 import { copyWaitText, hasUsableCopy, reachOf, usualReachOf } from "./copy_placement.ts";
-import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
+import { forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
 import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
@@ -98,7 +98,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const findings = [...findingsOf(facts, plan, context), ...copying, ...forks];
   const service = {
     ...facts,
-    ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
+    ...(plan.dataNode !== undefined && { waitsFor: plan.dataNode.name }),
     ...(size.hasCopies && releases.length > 0 && { copies: copiesOf(plan) }),
     fileProblems: [...wait === undefined ? [] : [wait], ...forks.map(({ text }) => text)],
     problems: findings.map(({ text }) => text),
@@ -142,18 +142,16 @@ export function bundleNodesOf({ size, authors }: Pick<Plan, "size" | "authors">,
  * undefined if it is not waiting.
  */
 export function waitText(plan: Plan, context: PlanContext): string | undefined {
-  const { service, size, dataNode, candidates } = plan;
+  const { service, size, dataNode, authors } = plan;
   if (dataNode === undefined || dataNode.isLive) return copyWaitText(plan, reachOf(context));
-  const leftMs = replacedAtMs(plan, dataNode) - context.nowMs;
-  const wait = `it waits${leftMs === Infinity ? "" : ` ${Math.ceil(leftMs / SECOND)} s more`}`;
-  const live = candidates.filter(({ isLive }) => isLive);
+  const live = [...context.membership.values()].filter((node) => node.isLive && !unfitness(node, size.where, authors));
   const [other] = place({ service, spread: size.spread, pins: [] }, live, 1, context.sha256);
   const command = other === undefined
     ? `cell deploy FILE --name ${service} --where LABEL=VALUE`
     : `cell move ${service} ${dataNode.name} ${context.membership.get(other)!.name}`;
   const files = filesAtTargetText(plan, other);
   const advice = minorityWarning(reachOf(context)) ?? `To start it ${files}: ${command} --leave-data`;
-  return `${wait} for ${dataNode.name}, which is away and has its files. ${advice}`;
+  return `it waits for ${dataNode.name}, which is away and has its files. ${advice}`;
 }
 
 /**

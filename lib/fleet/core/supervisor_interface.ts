@@ -29,7 +29,8 @@ export interface LocalState {
   readonly failure: { readonly reason: string; readonly isOfNode: boolean } | undefined;
   /** Whether the node can still restore the single-node deployment that a kept release took over. */
   readonly canGoBack: boolean;
-  readonly hasData: boolean;
+  /** See `SupervisorPort.hasData`. */
+  readonly hasData: boolean | undefined;
   /** Whether the service is a built-in role of Cell, such as the store. */
   readonly isRole: boolean;
   /** When the node got the service, in milliseconds since 1970. */
@@ -81,8 +82,8 @@ export interface SupervisorPort {
   view(service: string): LocalState | undefined;
   /** The names that are deployed here, or have a folder in `data/`. */
   names(): string[];
-  /** Whether a service has files in `data/`, deployed or not. */
-  hasData(service: string): boolean;
+  /** Whether a service has data in `data/`, deployed or not. Undefined until its first search has ended. */
+  hasData(service: string): boolean | undefined;
   /** Returns the placement conditions of a release's package; undefined if this node does not have the package. */
   conditionsOf?(release: Release): readonly string[] | undefined;
   /** Persists the order and starts applying it. Idempotent, except for restarts. */

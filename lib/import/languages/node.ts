@@ -107,6 +107,7 @@ function ownServer(npm: NpmProject, script: string, sources: readonly Source[]):
     files,
     exclude: when(npm.has("next"), ...NEXT_TOOLS),
     data: writtenPaths(npm.project, running),
+    disposable: when(npm.has("next"), ".next/cache/"),
     http: listens ? {} : undefined,
     todos: [
       ...when(!line.includes("{port}"), ...fixedPortTodos(sources, LISTENS, "Number(process.env.PORT ?? 3000)")),

@@ -15,6 +15,7 @@ const SERVER = "php -d display_errors=0 -d log_errors=1 -S {host}:{port}";
 /** Matches the usual names of the folders in which a site saves its settings, users and files. */
 const STATE_FOLDER =
   /^_?(?:cfg|conf|configs?|configuration|settings|users|accounts|data|db|storage|content|files|uploads?|sessions|cache|logs?|te?mp|var)$/i;
+const LARAVEL_CACHES = ["bootstrap/cache/", "storage/framework/cache/", "storage/framework/views/"];
 
 /** Sites with an `index.php`. */
 export const PHP: Language = { name: "php", markers: INDEX_FILES, programs: /\bphp\b/, recipe };
@@ -52,6 +53,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
     data,
     possibleData: rules.closed.filter((folder) => mayHoldState(project, folder)).map((folder) => `${folder}/`),
     caches: [...when(isLaravel, "bootstrap/cache/"), ...when(project.hasFile("symfony.lock"), "var/")],
+    disposable: isLaravel ? LARAVEL_CACHES : when(project.hasFile("symfony.lock"), "var/cache/"),
     env: { PHP_CLI_SERVER_WORKERS: "4" },
     http: { isClosed: unapplied.length > 0 },
     todos: [

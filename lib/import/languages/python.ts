@@ -57,6 +57,8 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     ].sort(),
     data: withDataFolder(project, writtenPaths(project, sources)),
     caches: server?.caches ?? [],
+    // Some sites keep their uploads among the collected static files.
+    ...sources.some(({ text }) => /^MEDIA_ROOT.*STATIC/m.test(text)) && { disposable: [] },
     env: { PYTHONPATH: [...new Set([root, ".", PACKAGES_FOLDER])].join(":"), ...server?.env },
     http: {},
     todos: [

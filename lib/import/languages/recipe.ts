@@ -31,6 +31,8 @@ export interface Recipe {
   readonly data?: readonly string[];
   /** The other writable paths. */
   readonly caches?: readonly string[];
+  /** The folders whose files the program can make again. Never uploads or sessions. @default `caches` */
+  readonly disposable?: readonly string[];
   /** The folders that the program may write. The user decides, because no later deploy changes a writable path. */
   readonly possibleData?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;

@@ -29,6 +29,7 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
   const { name, folder } = placement;
   const { title, image, build = [], data = [], caches = [], possibleData = [], env = {}, http } = recipe;
   const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
+  const disposable = (recipe.disposable ?? caches).filter((cache) => !data.some((path) => path.startsWith(cache)));
   const file = join(folder, "cell.toml");
   const envFile = ENV_FILES.find((file) => secretNames(project, recipe, file).length > 0);
   const settings = [
@@ -54,6 +55,12 @@ export function serviceProposal(project: ProjectFolder, recipe: Recipe, placemen
       "writable",
       image ? [] : [...data, ...caches],
       "Kept on the node. No later deploy changes these paths.",
+    ),
+    ...setting(
+      "cell",
+      "disposable",
+      disposable.map((path) => `/${path}*`),
+      "Caches, which tie the service to no node.",
     ),
     ...setting(
       "cell",

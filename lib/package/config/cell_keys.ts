@@ -112,6 +112,7 @@ const BACKUP_PLACE = text(
   '"s3://BUCKET/PREFIX" with letters, digits and ._-/ only, or the absolute path of a folder',
   (place) => /^(?:s3:\/\/\w[\w./-]*|\/.+)$/.test(place) && !/\/\.\.?(?:\/|$)/.test(place),
 );
+const PATTERNS = listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64);
 const trimmed = fromText((text) => text.trim());
 
 /**
@@ -225,6 +226,13 @@ export const CELL_KEYS = {
       default: 600 * SECOND,
       doc: "How long `before_release` may take.",
     }),
+    disposable: cellKey("cell.disposable", "0.5.0", PATTERNS, {
+      default: [],
+      example: '["tmp/", "*.log"]',
+      insteadOfUpgrade: "remove `disposable` from cell.toml",
+      doc:
+        "Files in the service's folder that may be lost, written as in `.gitignore`. They are no [data](../cluster/kept-services.md#files): they tie the service to no node, and are neither copied nor backed up.",
+    }),
   },
   // The package's manifest also stores the groups `program`, `http` and `image`: see `programSettings`.
   program: {
@@ -306,7 +314,7 @@ export const CELL_KEYS = {
       doc:
         'How long a lost owner keeps its lease. A shorter one fails over sooner, and tolerates shorter stalls: with `"5s"`, 2 s instead of 6 s.',
     }),
-    exclude: cellKey("cell.data.exclude", "0.2.0", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
+    exclude: cellKey("cell.data.exclude", "0.2.0", PATTERNS, {
       default: [],
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",
     }),
@@ -520,7 +528,7 @@ export const CELL_KEYS = {
       option: "deploy --replace-after <duration>",
       flag: { help: "how long to wait for a missing node (default: 30s), or never" },
       doc:
-        "How long the cluster waits before it replaces the replicas of a missing node. Without this key, a single replica waits for its [files](../cluster/kept-services.md#files).",
+        "How long the cluster waits before it replaces the replicas of a missing node. A service whose only data is on that node waits for its [files](../cluster/kept-services.md#files).",
     }),
   },
   dependency: {

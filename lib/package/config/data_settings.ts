@@ -3,14 +3,19 @@ import { DATA_TABLE } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { programSettings } from "./program_settings.ts";
 
-/** The settings of `[cell.data]`. */
+/** The settings of `[cell.data]`. `exclude` begins with the patterns of `[cell] disposable`. */
 export type DataSettings = Values<typeof CELL_KEYS.data> & { readonly openFiles: boolean };
 
 /** Returns the `[cell.data]` settings of a manifest or configuration, or undefined if it has no such table. */
 export function dataSettings(source: { readonly settings?: WrittenSettings }): DataSettings | undefined {
   if (source.settings?.[DATA_TABLE] === undefined) return undefined;
   const values = valuesOrDefaults(CELL_KEYS.data, source.settings);
-  return { ...values, openFiles: values.openFiles ?? isDatabaseServer(source) };
+  const { disposable } = valuesOrDefaults({ disposable: CELL_KEYS.settings.disposable }, source.settings);
+  return {
+    ...values,
+    exclude: [...disposable, ...values.exclude],
+    openFiles: values.openFiles ?? isDatabaseServer(source),
+  };
 }
 
 /** Whether a release runs only on nodes that can intercept writes. A database server without the key runs on any. */

@@ -10,6 +10,7 @@ test("a file without such keys has no settings, so its package keeps its hash", 
     startTimeoutMs: 30_000,
     drainTimeoutMs: 8_000,
     beforeReleaseTimeoutMs: 600_000,
+    disposable: [],
   });
 });
 

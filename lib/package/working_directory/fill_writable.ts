@@ -4,10 +4,10 @@ import type { Package } from "../store/mod.ts";
 import type { LinkedFolder } from "./linked_folder.ts";
 
 /**
- * The file that lists the paths of `[cell] writable` that were filled. It is data, so that a file which the service has
+ * The file that lists the paths of `[cell] writable` that were filled. It is copied, so that a file which the service has
  * deleted stays deleted after a failover or a restore.
  */
-const FILLED_FILE = ".cell-filled";
+export const FILLED_FILE = ".cell-filled";
 const FILLED_VERSION = 1;
 
 /**

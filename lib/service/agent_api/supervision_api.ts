@@ -79,6 +79,8 @@ export interface ServiceStatus {
   /** Instances that answer calls. */
   up: number;
   releases: ReleaseStatus[];
+  /** Set if the service has data on this node, and no other node has a copy. */
+  hasOnlyData?: boolean;
 }
 
 /** The status of the agent and its services. */

@@ -64,7 +64,7 @@ test("after a power cut of the node with its files the service waits, and caller
   await comeBack(home);
   await untilKept(other, ({ up }) => up === 1, "the replica");
   expect(await notes()).toBe("first");
-  expect((await other.ok(["status", "--all"])).stdout).toContain(`would wait for ${home.name}, which has its files`);
+  expect((await other.ok(["status", "--all"])).stdout).toContain(`would not survive the loss of ${home.name}`);
 });
 
 test("a node that restarts meanwhile still knows what is away, kept or not, and the advised move works", async () => {
@@ -111,13 +111,27 @@ test("cell rm of a deployment by hand says that its files stay", async () => {
   expect((await home.ok(["rm", "diary"])).stderr).toBe("diary: removed\nits files stay in data/diary\n");
 });
 
-test("cell scale warns of a second set of files, and of the files that it leaves behind", async () => {
-  expect((await home.ok(["scale", "hello", "2"])).stderr)
-    .toContain(`hello has files on ${other.name}, and starts without them on ${home.name}`);
+test("cell scale refuses a second set of files, and warns of the files that it leaves behind", async () => {
+  const stderr = expect.stringContaining(`data/hello on ${other.name}, such as "db/notes"`);
+  expect(await home.cell(["scale", "hello", "2"])).toMatchObject({ exit: 1, stderr });
+  expect((await other.ok(["status"])).stdout).toContain("hello would not survive the loss of this node");
+  await home.ok([...DEPLOY, "--keep", "2", "--leave-data"]);
   await home.call("hello", "add", "third");
   expect((await home.ok(["scale", "hello", "1"])).stderr).toContain(`hello leaves its files behind on ${home.name}`);
   expect(await notes()).toBe("second");
   await other.ok(["health", "--all"]);
+});
+
+test("a deploy that declares the only file disposable may add a node", async () => {
+  await home.deploy("thumbs", NOTES, ["--keep", "1", "--observe", "100ms"]);
+  await home.call("thumbs", "add", "cached");
+  home.write("cached/thumbs.ts", NOTES);
+  const deploy = ["deploy", "cached/thumbs.ts", "--keep", "2", "--observe", "100ms"];
+  expect(await home.cell(deploy)).toMatchObject({ exit: 1, stderr: expect.stringContaining("[cell] disposable") });
+  home.write("cached/cell.toml", '[cell]\ndisposable = ["db/"]\n');
+  await home.ok(deploy);
+  await until(async () => !(await home.ok(["status", "--all"])).stdout.match(/^thumbs.*survive/m), "no data");
+  await home.ok(["rm", "thumbs"]);
 });
 
 test("a deploy that has missed a changed and a removed secret brings neither back", async () => {

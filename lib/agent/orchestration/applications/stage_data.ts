@@ -53,7 +53,7 @@ export async function deleteStageData(
     if (isInUse()) throw refusal("its service was deployed again");
     if (existsSync(join(copiesFolder(), service))) await (await leases.load()).drop(service, END_MS_MAX);
     const { removeTree } = await import("../../../data/changes/mod.ts");
-    for (const folder of [dataDirectory(), copiesFolder(), join(home(), "mounts")]) {
+    for (const folder of [dataDirectory(), copiesFolder(), join(home(), "mounts"), join(home(), "disposable")]) {
       await removeTree(join(folder, service));
     }
   });

@@ -11,6 +11,7 @@ import {
   packageManifest,
   packagePath,
   packageSchema,
+  releaseSettings,
   roleOf,
   type VariablesAndLines,
 } from "../../../package/mod.ts";
@@ -30,7 +31,7 @@ import {
 import { checkBounds } from "../../deployed/mod.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
-import { hasData } from "./service_files.ts";
+import type { ServiceFiles } from "./service_files.ts";
 import { assertRulesFit } from "../../autoscaler/mod.ts";
 
 /** Validates a deploy to the cluster with the same checks as a deploy to this node. */
@@ -39,6 +40,7 @@ export class DeployChecks implements DeployPort {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver" | "inheritedConditions">,
+    private readonly files: ServiceFiles,
   ) {}
 
   async inspect(request: KeepRequest): Promise<string> {
@@ -169,8 +171,10 @@ export class DeployChecks implements DeployPort {
     return sealed === undefined ? undefined : { settings: sealed, isMarked: kept !== undefined };
   }
 
-  hasData(service: string): boolean {
-    return hasData(service);
+  async dataFile(service: string, node?: string, sha256?: string): Promise<string | null> {
+    const disposable = sha256 === undefined ? [] : releaseSettings(packageManifest(sha256)).disposable;
+    if (node === undefined) return await this.files.find(service, disposable);
+    throw new CellError("UNAVAILABLE", `searching the files of ${service}: only this node can be asked`);
   }
 
   names(): string[] {

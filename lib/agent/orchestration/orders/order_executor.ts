@@ -21,8 +21,7 @@ import {
 } from "../../../package/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpecies } from "./old_species_installer.ts";
-import { FirstFileWatcher } from "./first_file_watcher.ts";
-import { hasData } from "./service_files.ts";
+import { ServiceFiles } from "./service_files.ts";
 import type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "../../../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../../services/mod.ts";
 import { RecentFailures } from "./recent_failures.ts";
@@ -51,10 +50,7 @@ export interface OrderExecutorOptions {
   flush(): Promise<void>;
   /** Returns the names of the secrets for which `release` has an outdated value. */
   outdatedSecrets(service: string, release: Release): Promise<string[]>;
-  /**
-   * Called when the data folder of a service that had no files changes, since the service may have created its first
-   * file.
-   */
+  /** Called when a service has got its first data file, or lost its last one. */
   onFiles(service: string): void;
   /** Called after the supervisor has reloaded a service's releases. */
   onReloaded(service: string): void;
@@ -67,6 +63,11 @@ export interface OrderExecutorOptions {
  */
 export class OrderExecutor implements SupervisorPort {
   readonly failures = new RecentFailures();
+  readonly files: ServiceFiles = new ServiceFiles((service) => {
+    const releases = this.#stored(service)?.releases;
+    // A release on trial may fail, so it cannot declare the files of the active one disposable.
+    return (releases?.findLast(({ role }) => role === "active") ?? releases?.at(-1))?.package;
+  }, (service) => this.options.onFiles(service));
   /** Serializes changes. Each blocks on the disk, so the queue lets the agent's other work run in between. */
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -82,7 +83,6 @@ export class OrderExecutor implements SupervisorPort {
   /** The placement conditions of stored packages, by hash. */
   readonly #conditions = new Map<string, readonly string[]>();
   #pruning: Timer | undefined;
-  readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
 
   constructor(private readonly options: OrderExecutorOptions) {}
 
@@ -98,7 +98,7 @@ export class OrderExecutor implements SupervisorPort {
   view(service: string): LocalState | undefined {
     const { supervisor } = this.options.local;
     const stored = this.#stored(service);
-    if (stored === undefined) return void this.#firstFiles.forget(service);
+    if (stored === undefined) return undefined;
     const active = stored.releases.findLast(({ role }) => role === "active")?.marks.kept;
     const view = supervisor.core.service(service);
     const error = view && supervisor.failureOf(service, true);
@@ -119,14 +119,14 @@ export class OrderExecutor implements SupervisorPort {
       isHeldBack: this.options.heldBack.has(service),
       failure: reason === undefined ? undefined : { reason, isOfNode: hasReason(error, "machine") },
       canGoBack: stored.earlier.beforeTakeover !== undefined,
-      hasData: this.#firstFiles.hasData(service),
+      hasData: this.files.hasData(service),
       isRole: active === undefined && stored.releases.some((release) => roleOf(release.package) !== undefined),
       createdAtMs: stored.createdAt.getTime(),
     };
   }
 
-  hasData(service: string): boolean {
-    return hasData(service);
+  hasData(service: string): boolean | undefined {
+    return this.files.hasData(service);
   }
 
   conditionsOf({ package: sha256 }: Release): readonly string[] | undefined {

@@ -1,72 +1,76 @@
-/** Distinguishes a service's own files in `data/` from caches and from the files that Cell has put there. */
-import { type Dirent, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { join, relative, sep } from "node:path";
-import { CACHE_TAG, isCacheTag } from "../../../data/watch/mod.ts";
-import { errorCode, orElse } from "../../../base/mod.ts";
-import { copiesFolder, HERE_SUFFIX, home, hungDisks, isDataDiskMissing, readJson } from "../../../host/home/mod.ts";
-import { isLinkIntoPackage, packageManifest, viewSharedAtMs } from "../../../package/mod.ts";
+import { mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { orElse, succeeds } from "../../../base/mod.ts";
+import { home, readJson, writeJson } from "../../../host/home/mod.ts";
+import { inTurns, packageManifest, releaseSettings } from "../../../package/mod.ts";
+import { type DataRules, DataSearch } from "./data_search.ts";
+import { DataWatch } from "./data_watch.ts";
 
-const CACHE_FOLDER = ".cache";
-const PYTHON_CACHE = "__pycache__";
-/** The runtime's own cache, in a sandbox whose `HOME` is the folder. */
-const RUNTIME_CACHE = join(".bun", "install", "cache");
-/** Matches the temporary files that `linkFiles` creates and then renames. */
-const DRAFT_PATTERN = /^\.draft-\d+$/;
-/** The maximum number of folders searched, because the search blocks the agent. */
-export const FOLDERS_MAX = 2000;
+const NO_RULES: DataRules = { disposable: [], seeds: {} };
+const RULES_VERSION = 1;
 
-/**
- * Whether a service has files of its own. Empty folders, sockets and pipes do not count. Returns true in doubt: if a
- * folder is unreadable, too large to search, or on a missing or hung disk. `onFolder` is called before each folder is read.
- */
-export function hasData(service: string, onFolder: (path: string) => void = () => {}): boolean {
-  // A follower's copy of another node's files does not tie the service to this node.
-  if (readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role) === "follower") {
-    return false;
+/** Says which services have data in this node's `data/`, whether they are deployed here or not. */
+export class ServiceFiles {
+  readonly #watches = new Map<string, { readonly sha256: string | undefined; readonly watch: DataWatch }>();
+
+  /** `packageOf` returns the package that a service runs here. `onChange` is called when `hasData` changes. */
+  constructor(
+    private readonly packageOf: (service: string) => string | undefined,
+    private readonly onChange: (service: string) => void,
+  ) {}
+
+  /** Answers without a long search. Undefined while the first search of a large folder is under way. */
+  hasData(service: string): boolean | undefined {
+    const watch = this.#watchOf(service);
+    watch.look();
+    if (this.#watches.get(service)?.sha256 === undefined && watch.isReplaceable) this.#watches.delete(service);
+    return watch.file === undefined ? undefined : watch.file !== null;
   }
-  if (hungDisks().has(service)) return true;
-  const root = join(home(), "data", service);
-  const folders = [root];
-  const shownAtMs = viewSharedAtMs(service);
-  for (let folder, count = 0; (folder = folders.pop()) !== undefined; count++) {
-    if (count === FOLDERS_MAX) return true;
-    try {
-      onFolder(folder);
-      const entries = readdirSync(folder, { withFileTypes: true });
-      if (entries.some((entry) => entry.name === CACHE_TAG && entry.isFile()) && isCacheTag(join(folder, CACHE_TAG))) {
-        continue;
-      }
-      for (const entry of entries) {
-        const path = join(folder, entry.name);
-        if (entry.name === CACHE_FOLDER && !entry.isFile() || path === join(root, RUNTIME_CACHE)) continue;
-        if (entry.name === PYTHON_CACHE || entry.name.endsWith(HERE_SUFFIX)) continue;
-        if (entry.isDirectory()) folders.push(path);
-        else if (isData(entry, path, shownAtMs)) return true;
-      }
-    } catch (error) {
-      // A name that is no UTF-8 does not open under its decoded form.
-      if (errorCode(error) !== "ENOENT" || folder.includes("\ufffd")) return true;
-    }
-  }
-  return isDataDiskMissing(service);
-}
 
-function isData(entry: Dirent, path: string, shownAtMs: number): boolean {
-  if (DRAFT_PATTERN.test(entry.name)) return false;
-  if (!entry.isSymbolicLink()) return entry.isFile();
-  return !isLinkIntoPackage(path) || orElse(() => isChangedThroughLink(path, shownAtMs), false);
+  /**
+   * Searches the whole folder, and returns the path of a data file in it, or null. The path is empty if the folder cannot
+   * be read. `disposable` are the patterns of a release that is about to replace the present one.
+   */
+  async find(service: string, disposable: readonly string[] = []): Promise<string | null> {
+    if (!this.#watches.has(service) && this.hasData(service) === false) return null;
+    const watch = this.#watchOf(service);
+    await watch.search();
+    if (!watch.file || disposable.length === 0) return watch.file ?? null;
+    return await inTurns(new DataSearch(service, { ...watch.rules, disposable }).steps([""]));
+  }
+
+  #watchOf(service: string): DataWatch {
+    const sha256 = this.packageOf(service);
+    const before = this.#watches.get(service);
+    if (before !== undefined && before.sha256 === sha256) return before.watch;
+    before?.watch.close();
+    const onChange = sha256 === undefined ? undefined : () => this.onChange(service);
+    const watch = new DataWatch(service, rulesOf(service, sha256), before?.watch.file, onChange);
+    this.#watches.set(service, { sha256, watch });
+    return watch;
+  }
 }
 
 /**
- * Whether a packaged file was modified through its link. It is read-only, but root or a service that changes its mode
- * can write it.
+ * Returns the rules of a package, and stores them. Without a readable package it returns the stored ones: the cache
+ * that a service has left on this node would otherwise count as data, and tie the service to the node.
  */
-function isChangedThroughLink(link: string, shownAtMs: number): boolean {
-  const file = statSync(link);
-  if (!file.isFile() || file.mtimeMs <= Math.max(shownAtMs, lstatSync(link).mtimeMs)) return false;
-  // The service may change the link at any time, so only a file that a manifest lists is read.
-  const target = realpathSync(link);
-  const [sha256, ...names] = relative(realpathSync(join(home(), "packages")), target).split(sep);
-  const packed = packageManifest(sha256!).files[names.join("/")];
-  return packed === undefined || Bun.CryptoHasher.hash("sha256", readFileSync(target), "hex") !== packed;
+function rulesOf(service: string, sha256: string | undefined): DataRules {
+  const path = join(home(), "disposable", service);
+  const stored = readJson(
+    path,
+    ({ disposable, seeds }: DataRules) => ({ disposable: [...disposable], seeds: { ...seeds } }),
+  );
+  const manifest = sha256 === undefined ? undefined : orElse(() => packageManifest(sha256), undefined);
+  if (manifest === undefined) return stored ?? NO_RULES;
+  const copied = Object.entries(manifest.tree?.writable ?? {}).filter(([, seed]) => seed);
+  const seeds = Object.fromEntries(copied.map(([name, seed]) => [name, manifest.files[seed!]!]));
+  const rules = { disposable: releaseSettings(manifest).disposable, seeds };
+  if (Bun.deepEquals(rules, stored ?? NO_RULES)) return rules;
+  // A full disk must not keep the node from reporting its services.
+  succeeds(() => {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    writeJson(path, { version: RULES_VERSION, ...rules });
+  });
+  return rules;
 }

@@ -81,7 +81,7 @@ const COMMANDS: Record<string, Event> = {
   "move": ({ member }, { serving, random, nodes }) =>
     member.move(SERVICE, serving?.member ?? member, random.pick(nodes).member),
   "drain": ({ member, agent }) =>
-    member.commit("", [member.changes.drain.begin(() => agent!.supervisor.hasData(), false)]),
+    member.commit("", [member.changes.drain.begin(() => agent!.supervisor.hasData() ? "notes.db" : null, false)]),
   "down and up": (node) => void node.agent!.end().then(() => node.startAgent()),
   "stop": ({ member }) => member.resize(SERVICE, { isStopped: true }),
   "good release": (node, world) => world.deploy(node, "good"),

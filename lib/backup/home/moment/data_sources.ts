@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CellError, nameList, orElse, sum, toCellError } from "../../../base/mod.ts";
 import { copiesFolder, home, isServiceName, readJson } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
-import { dataSettings, packageManifest, roleOf } from "../../../package/mod.ts";
+import { dataSettings, packageManifest, releaseSettings, roleOf } from "../../../package/mod.ts";
 import type { NodeDataStatus } from "../../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, isAbsent, surveyData } from "../../../service/agent_client/mod.ts";
 import type { StoredService } from "../../../state/mod.ts";
@@ -43,7 +43,8 @@ export class DataSources implements AsyncDisposable {
       if (!lstatSync(join(home(), "data", service), { throwIfNoEntry: false })?.isDirectory()) continue;
       const sha256 = deployed.find(({ name }) => name === service)?.releases.at(-1)?.package;
       const isRole = sha256 !== undefined && roleOf(sha256) !== undefined;
-      const exclude = sha256 && orElse(() => dataSettings(packageManifest(sha256))?.exclude, undefined) || [];
+      const manifest = sha256 && orElse(() => packageManifest(sha256), undefined) || {};
+      const exclude = dataSettings(manifest)?.exclude ?? releaseSettings(manifest).disposable;
       sources.set(service, isRole ? { kind: "role", exclude } : await this.#sourceOf(service, exclude));
     }
     return sources;

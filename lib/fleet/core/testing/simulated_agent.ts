@@ -274,7 +274,9 @@ export class SimulatedAgent {
   }
 
   drain(leavesData = false): void {
-    this.commit("", [this.changes.drain.begin((service) => this.host.data.has(service), leavesData)]);
+    this.commit("", [
+      this.changes.drain.begin((service) => this.host.data.has(service) ? "notes.db" : null, leavesData),
+    ]);
   }
 
   undrain(): void {
