@@ -334,12 +334,8 @@ test("a Procfile with only a release keeps the command and the data of its Docke
   expect(text).not.toContain("command =");
 });
 
-test("an import writes stay_up, and accepts the file that Cell 0.3.0 wrote without it", () => {
+test("an import writes stay_up", () => {
   expect(imported({ Dockerfile: "FROM ruby\nVOLUME /store" })).toMatch(/^# .*a person takes over\.\nstay_up = true$/m);
-  const earlier = project.text("cell.toml")!.replace(/# .*\nstay_up = true\n/, "");
-  writeFileSync(join(project.path, "cell.toml"), earlier);
-  const again = new ProjectFolder(project.path);
-  expect(planFiles(again, proposeImport(again))).toEqual([{ path: "cell.toml", text: earlier, state: "same" }]);
 });
 
 test("the password of a lone release command becomes a secret", () => {

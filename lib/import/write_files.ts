@@ -12,21 +12,17 @@ export interface PlannedFile {
   readonly state: "new" | "same" | "differs";
 }
 
-/** Formats the files of a proposal, and compares them with the existing ones. One from an earlier import stays as it is. */
+/** Formats the files of a proposal, and compares them with the existing ones. */
 export function planFiles(project: ProjectFolder, { files, otherFiles = [], keepsFiles }: Proposal): PlannedFile[] {
   const formatted = files.map(({ folder, settings }) => ({
     path: relative(project.path, configFile(join(project.path, folder))),
     text: tomlText(settings),
-    // Each newer setting came with another version, so a file may lack any of them.
-    earlierText: (found: string): string =>
-      tomlText(settings.filter(({ isNewer, key }) => !isNewer || found.includes(`\n${key} = `))),
   }));
-  const others = otherFiles.map((file) => ({ ...file, earlierText: (): string => file.text }));
-  return [...formatted, ...others].map(({ path, text, earlierText }) => {
+  return [...formatted, ...otherFiles].map(({ path, text }) => {
     const file = join(project.path, path);
     if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
     const found = tolerating(CellError, () => project.text(path));
-    return found !== undefined && (keepsFiles || found === text || found === earlierText(found))
+    return found !== undefined && (keepsFiles || found === text)
       ? { path, text: found, state: "same" }
       : { path, text, state: "differs" };
   });

@@ -87,7 +87,6 @@ export const NO_PORT_VARIABLES: Setting = {
   key: "port_variables",
   value: false,
   comment: "As under Docker, the image gets no HOST and PORT.",
-  isNewer: true,
 };
 
 /** The settings for an image's port. An image with a known port needs no `PORT`, and may give that name another meaning. */

@@ -13,8 +13,6 @@ export interface Setting {
   readonly value?: SettingValue;
   /** The reason for the setting, which is written above it. */
   readonly comment?: string | undefined;
-  /** Set if the import of Cell 0.3.0 did not write it. A file from that import is accepted without it. */
-  readonly isNewer?: true;
 }
 
 /** A `cell.toml` to write. */
@@ -104,7 +102,6 @@ export const STAY_UP: Setting = {
   key: "stay_up",
   value: true,
   comment: "Goes on while the other nodes are off. If the only public node burns, a person takes over.",
-  isNewer: true,
 };
 
 /** The same line for a todo. */
