@@ -1,7 +1,8 @@
-import { existsSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, renameSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { CellError, UsageError } from "../../lib/base/mod.ts";
+import { removedAtEnd } from "../../lib/host/sys/mod.ts";
 import { BUNDLE_MAGIC, type BundlePiece, type BundleReport } from "../../lib/service/agent_api/mod.ts";
 
 /**
@@ -11,20 +12,17 @@ import { BUNDLE_MAGIC, type BundlePiece, type BundleReport } from "../../lib/ser
 export async function saveBundle(path: string, pieces: AsyncIterable<BundlePiece>): Promise<BundleReport> {
   await assertReplaceable(path);
   const draft = `${path}.${process.pid}.part`;
-  try {
-    await using file = await open(draft, "wx");
-    for await (const piece of pieces) {
-      if (piece.kind === "bytes") await file.appendFile(piece.bytes);
-      else {
-        await file.sync();
-        renameSync(draft, path);
-        return piece.report;
-      }
+  using _ = removedAtEnd(draft);
+  await using file = await open(draft, "wx");
+  for await (const piece of pieces) {
+    if (piece.kind === "bytes") await file.appendFile(piece.bytes);
+    else {
+      await file.sync();
+      renameSync(draft, path);
+      return piece.report;
     }
-    throw new CellError("UNAVAILABLE", "exporting a bundle: the agent has ended before it was complete");
-  } finally {
-    rmSync(draft, { force: true });
   }
+  throw new CellError("UNAVAILABLE", "exporting a bundle: the agent has ended before it was complete");
 }
 
 async function assertReplaceable(path: string): Promise<void> {

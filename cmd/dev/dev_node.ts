@@ -63,25 +63,21 @@ export async function resetDevHome(isInspected: boolean): Promise<string[]> {
   const network = 'host = "127.0.0.1"\nport = 0\ngossip_port = 0\nmulticast = false\npreset = "local"\n';
   writeFileSync(nodeFile(), `[node]\nid = "dev"\n${heartbeat}\n[network]\n${network}`, { mode: 0o600 });
   await migrateHome(home(), (line) => say(`warn: ${line}`));
-  const store = StateStore.open(stateFile());
-  try {
-    const own = store.services().filter(({ releases }) => releases.at(-1)!.marks.origin === undefined);
-    const names: string[] = [];
-    for (const { name, releases } of own) {
-      // The roles are deployed anew, by this version of cell. Their data stays.
-      if (roleOf(releases[0]!.package) !== undefined) store.remove(name);
-      else {
-        for (const { role, number } of releases) {
-          if (role === "candidate") store.abort(name, number, "cell dev has ended");
-        }
-        store.configure(name, { stopped: true });
-        names.push(name);
+  using store = StateStore.open(stateFile());
+  const own = store.services().filter(({ releases }) => releases.at(-1)!.marks.origin === undefined);
+  const names: string[] = [];
+  for (const { name, releases } of own) {
+    // The roles are deployed anew, by this version of cell. Their data stays.
+    if (roleOf(releases[0]!.package) !== undefined) store.remove(name);
+    else {
+      for (const { role, number } of releases) {
+        if (role === "candidate") store.abort(name, number, "cell dev has ended");
       }
+      store.configure(name, { stopped: true });
+      names.push(name);
     }
-    return names;
-  } finally {
-    store.close();
   }
+  return names;
 }
 
 /**

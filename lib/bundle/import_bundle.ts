@@ -1,9 +1,10 @@
-import { createReadStream, mkdirSync, rmSync, statfsSync } from "node:fs";
+import { createReadStream, mkdirSync, statfsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { CellError, formatSize, KIB, MIB, toCellError } from "../base/mod.ts";
 import { ACKNOWLEDGEMENTS, NUMBERED_EVENTS, SYNC_MESSAGE } from "../events/mod.ts";
 import { obeys } from "../fleet/mod.ts";
+import { removedAtEnd } from "../host/sys/mod.ts";
 import { type Certificate, nodeIdOf, shortId, verifyNodeSignature } from "../net/identity/mod.ts";
 import type { BundleReport } from "../service/agent_api/mod.ts";
 import { type Header, readBundle } from "./bundle_file.ts";
@@ -33,21 +34,18 @@ export class BundleImport {
     const { folder } = this.ports;
     const copy = join(folder, "importing");
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    try {
-      let recordsBytes = 0;
-      for await (const part of this.#parts(this.#copying(bytes, copy))) {
-        if (part.kind !== "records") continue;
-        recordsBytes += Math.max(part.bytes.length, OFFER_BYTES_MIN);
-        if (recordsBytes > RECORDS_BYTES_MAX) throw tooLarge(`${formatSize(RECORDS_BYTES_MAX)} of records`);
-        this.#offers.push(part.bytes);
-      }
-      this.#report.node = this.#sender.name;
-      await this.#apply(this.#parts(createReadStream(copy)));
-      this.#report.warnings.push(...ownCertificateWarnings(this.ports.cluster));
-      return this.#report;
-    } finally {
-      rmSync(copy, { force: true });
+    using _ = removedAtEnd(copy);
+    let recordsBytes = 0;
+    for await (const part of this.#parts(this.#copying(bytes, copy))) {
+      if (part.kind !== "records") continue;
+      recordsBytes += Math.max(part.bytes.length, OFFER_BYTES_MIN);
+      if (recordsBytes > RECORDS_BYTES_MAX) throw tooLarge(`${formatSize(RECORDS_BYTES_MAX)} of records`);
+      this.#offers.push(part.bytes);
     }
+    this.#report.node = this.#sender.name;
+    await this.#apply(this.#parts(createReadStream(copy)));
+    this.#report.warnings.push(...ownCertificateWarnings(this.ports.cluster));
+    return this.#report;
   }
 
   get #senderId(): string {

@@ -267,10 +267,6 @@ export class DataNode implements DataApi {
  * until it exits.
  */
 function hasLeasedWorker(service: string): boolean {
-  const file = PermitFile.open(service);
-  try {
-    return file !== undefined && !file.tryLock();
-  } finally {
-    file?.close();
-  }
+  using file = PermitFile.open(service);
+  return file !== undefined && !file.tryLock();
 }

@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { CellError, errorCode } from "../../base/mod.ts";
 import { openFolderBeneath, systemPath } from "../../host/sys/file_events/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 import { isGone, type OpenFolder } from "../watch/mod.ts";
 
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
@@ -77,11 +78,8 @@ export class ConfinedFolder implements Disposable {
   withFile<T>(path: string, use: (fd: number) => T): T | undefined {
     const fd = this.openFile(path);
     if (fd === undefined) return undefined;
-    try {
-      return use(fd);
-    } finally {
-      closeSync(fd);
-    }
+    using _ = ownedFile(fd);
+    return use(fd);
   }
 
   [Symbol.dispose](): void {
@@ -99,12 +97,8 @@ export class ConfinedFolder implements Disposable {
     const last = names.pop();
     if (names.length === 0) return use(systemPath(`/proc/self/fd/${this.#fd}/${last}`));
     // In an image, PostgreSQL's log is seven folders deep, and each commit resolves its path a dozen times.
-    const parent = openFolderBeneath(this.#fd, names.join("/")) ?? this.#openOneByOne(names);
-    try {
-      return use(systemPath(`/proc/self/fd/${parent}/${last}`));
-    } finally {
-      closeSync(parent);
-    }
+    using parent = ownedFile(openFolderBeneath(this.#fd, names.join("/")) ?? this.#openOneByOne(names));
+    return use(systemPath(`/proc/self/fd/${parent.fd}/${last}`));
   }
 
   /** Opens the folder with this path, which has at least one name. It works on any kernel, and throws the exact error. */

@@ -1,5 +1,6 @@
-import { closeSync, linkSync, type Stats, unlinkSync } from "node:fs";
+import { linkSync, type Stats, unlinkSync } from "node:fs";
 import { lockOn, tryLeaseShared } from "../../host/sys/file_events/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { DATABASE_LOCK } from "./database_file.ts";
 
@@ -59,12 +60,9 @@ export class OrphanedLog {
     if (!log?.isFile() || log.size === 0) return;
     const fd = folder.openFile(path);
     if (fd === undefined) return work(log);
-    try {
-      const isUnused = tryLeaseShared(fd) || lockOn(fd, DATABASE_LOCK) === undefined;
-      const now = isUnused ? folder.stat(`${path}-wal`) : undefined;
-      if (seen !== undefined && now?.ino === seen.ino && now.ctimeMs === seen.ctimeMs) work(now);
-    } finally {
-      closeSync(fd);
-    }
+    using _ = ownedFile(fd);
+    const isUnused = tryLeaseShared(fd) || lockOn(fd, DATABASE_LOCK) === undefined;
+    const now = isUnused ? folder.stat(`${path}-wal`) : undefined;
+    if (seen !== undefined && now?.ino === seen.ino && now.ctimeMs === seen.ctimeMs) work(now);
   }
 }

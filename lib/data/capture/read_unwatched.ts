@@ -17,6 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CellError, holdsWithin, MS, SECOND, tolerating } from "../../base/mod.ts";
 import { joinPath } from "../../host/sys/file_events/mod.ts";
+import { removedAtEnd } from "../../host/sys/mod.ts";
 import {
   afterLease,
   attributesOf,
@@ -112,14 +113,11 @@ async function openClones(paths: readonly string[], descriptors: DisposableStack
     }
     return paths.map(versionOf).join() === before;
   };
-  try {
-    if (!await holdsWithin(CLONE_MS_MAX, () => afterLease(clonesUnchanged), { intervalMs: 1 * MS })) {
-      throw unreadable(paths[0]!, "a program keeps changing it. Stop that program first");
-    }
-    return clones.map((clone) => tolerating(["ENOENT"], () => descriptors.adopt(openSync(clone, "r+"), closeSync)));
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
+  using _ = removedAtEnd(draft);
+  if (!await holdsWithin(CLONE_MS_MAX, () => afterLease(clonesUnchanged), { intervalMs: 1 * MS })) {
+    throw unreadable(paths[0]!, "a program keeps changing it. Stop that program first");
   }
+  return clones.map((clone) => tolerating(["ENOENT"], () => descriptors.adopt(openSync(clone, "r+"), closeSync)));
 }
 
 /** Returns a text that changes with a file. SQLite's headers show a commit or a restarted log even where times are coarse. */

@@ -1,5 +1,4 @@
 import {
-  closeSync,
   constants,
   fchmodSync,
   ftruncateSync,
@@ -13,6 +12,7 @@ import { open } from "node:fs/promises";
 import { errorCode, MalformedError, MIB, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 import { afterLease } from "./after_lease.ts";
 import type { Change } from "./change.ts";
 import {
@@ -147,12 +147,9 @@ export class FolderWriter implements Disposable {
     const { fd, path } = this.#open;
     this.#open = undefined;
     const { mode, modifiedMs } = this.#files.get(path)!;
-    try {
-      fchmodSync(fd, readableMode(mode, false));
-      futimesSync(fd, modifiedMs / SECOND, modifiedMs / SECOND);
-    } finally {
-      closeSync(fd);
-    }
+    using _ = ownedFile(fd);
+    fchmodSync(fd, readableMode(mode, false));
+    futimesSync(fd, modifiedMs / SECOND, modifiedMs / SECOND);
   }
 
   async #addName({ kind, path, from }: Extract<Change, { from: string }>): Promise<void> {

@@ -1,6 +1,7 @@
-import { closeSync, lstatSync } from "node:fs";
+import { lstatSync } from "node:fs";
 import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
 import { folderEntries, IN, Inotify, systemPath } from "../../host/sys/file_events/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 import type { MappableFiles } from "./mappable_files.ts";
 import { CACHE_TAG, databaseOf, type PathFilter } from "./path_filter.ts";
 
@@ -127,24 +128,21 @@ export class FolderWatch implements Disposable {
 
   *#list(path: string): Generator<void, void, void> {
     const { fd, location } = this.open(path);
+    using _ = ownedFile(fd);
     try {
-      try {
-        this.#folders.set(this.#inotify.add(location), path);
-      } catch (error) {
-        if (isGone(error)) throw error;
-        this.unwatched.set(path, toCellError(error).message);
-      }
-      this.mappable?.addFolder(path, location);
-      this.filter.readTag(path, location);
-      for (const entry of folderEntries(fd)) {
-        const isFolder = entry.isFolder ??
-          orElse(() => lstatSync(systemPath(`${location}/${entry.name}`)).isDirectory(), false);
-        if (!isFolder && !this.#reportsFiles) continue;
-        this.#report(path, entry.name, isFolder ? FOUND | IN.ISDIR : FOUND, 0);
-        yield;
-      }
-    } finally {
-      closeSync(fd);
+      this.#folders.set(this.#inotify.add(location), path);
+    } catch (error) {
+      if (isGone(error)) throw error;
+      this.unwatched.set(path, toCellError(error).message);
+    }
+    this.mappable?.addFolder(path, location);
+    this.filter.readTag(path, location);
+    for (const entry of folderEntries(fd)) {
+      const isFolder = entry.isFolder ??
+        orElse(() => lstatSync(systemPath(`${location}/${entry.name}`)).isDirectory(), false);
+      if (!isFolder && !this.#reportsFiles) continue;
+      this.#report(path, entry.name, isFolder ? FOUND | IN.ISDIR : FOUND, 0);
+      yield;
     }
   }
 }

@@ -1,7 +1,8 @@
 import type { Ignore, Options } from "ignore";
-import { closeSync, constants, existsSync, openSync, readSync } from "node:fs";
+import { constants, existsSync, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /** SQLite keeps these files beside a database. */
 export const SIDE_SUFFIXES = ["-wal", "-journal", "-shm"] as const;
@@ -74,11 +75,7 @@ export class PathFilter {
 export function isCacheTag(path: string): boolean {
   const head = Buffer.alloc(CACHE_SIGNATURE.length);
   // The service may have put a pipe or a link in the place of the file.
-  const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
-  try {
-    readSync(fd, head, 0, head.length, 0);
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownedFile(openSync(systemPath(path), constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW));
+  readSync(file.fd, head, 0, head.length, 0);
   return head.toString("latin1") === CACHE_SIGNATURE;
 }

@@ -1,3 +1,4 @@
+import { succeeds } from "../../base/mod.ts";
 import { readJson, writeJson } from "../../host/home/mod.ts";
 import type { Binary } from "../core/mod.ts";
 import type { MultihomedDht } from "../network/mod.ts";
@@ -30,9 +31,6 @@ export function saveQueryRate(path: string, { sockets }: MultihomedDht): void {
     const debts = node.rateLimiter.debts(performance.now());
     if (debts.length > 0) saved[host] = debts.map(([receiver, ms]) => [receiver, Date.now() + ms]);
   }
-  try {
-    if (Object.keys(saved).length > 0) writeJson(path, saved);
-  } catch {
-    // Ignore the failure: the command itself has succeeded.
-  }
+  // Ignore a failure: the command itself has succeeded.
+  if (Object.keys(saved).length > 0) succeeds(() => writeJson(path, saved));
 }

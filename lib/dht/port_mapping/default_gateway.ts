@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { orElse } from "../../base/mod.ts";
 import { packAddress, scopeOf } from "../core/mod.ts";
 import type { Gateway } from "./port_lease_types.ts";
 
@@ -10,15 +11,12 @@ const SSDP = { host: "239.255.255.250", port: 1900 };
  * means no NAT.
  */
 export function defaultGateway(): Gateway | undefined {
-  try {
-    return gatewayIn(
+  return orElse(() =>
+    gatewayIn(
       process.platform === "linux"
         ? readFileSync("/proc/net/route", "latin1")
         : Bun.spawnSync(["/sbin/route", "-n", "get", "default"]).stdout.toString(),
-    );
-  } catch {
-    return undefined;
-  }
+    ), undefined);
 }
 
 /** Parses the default gateway from Linux's routing table, or from the output of route(8) on macOS. */

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { syncFileSystem, syncPath } from "../../host/sys/mod.ts";
+import { removedAtEnd, syncFileSystem, syncPath } from "../../host/sys/mod.ts";
 import { holdStore, lockPartial } from "./locks.ts";
 import { pathIn } from "./paths.ts";
 
@@ -16,15 +16,12 @@ export async function createRoot(
   using _writer = await lockPartial(partial, signal);
   if (existsSync(root)) return;
   rmSync(partial, { recursive: true, force: true });
-  try {
-    mkdirSync(partial);
-    chmodSync(partial, 0o755);
-    await fill(partial);
-    // One sync of the file system is far cheaper than one for each of many thousand files.
-    syncFileSystem(partial);
-    renameSync(partial, root);
-    syncPath(dirname(root));
-  } finally {
-    rmSync(partial, { recursive: true, force: true });
-  }
+  using _ = removedAtEnd(partial);
+  mkdirSync(partial);
+  chmodSync(partial, 0o755);
+  await fill(partial);
+  // One sync of the file system is far cheaper than one for each of many thousand files.
+  syncFileSystem(partial);
+  renameSync(partial, root);
+  syncPath(dirname(root));
 }

@@ -1,6 +1,6 @@
-import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
+import { constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import { CellError, errorCode } from "../../base/mod.ts";
-import { effectiveUserId } from "../../host/sys/mod.ts";
+import { effectiveUserId, ownedFile } from "../../host/sys/mod.ts";
 
 const FILE_MODE = 0o600;
 /** The permission bits that a key file must not have, so that no other user can read or change the key. */
@@ -21,19 +21,16 @@ export function readKeyFile(path: string, bytesMax: number): Uint8Array | undefi
     if (errorCode(error) === "ENOENT") return undefined;
     throw unreadable(path, error);
   }
-  try {
-    const { size } = checked(path, fstatSync(fd), bytesMax);
-    const bytes = new Uint8Array(size);
-    let length = 0;
-    while (length < size) {
-      const count = readSync(fd, bytes, length, size - length, null);
-      if (count === 0) break;
-      length += count;
-    }
-    return bytes.subarray(0, length);
-  } finally {
-    closeSync(fd);
+  using _ = ownedFile(fd);
+  const { size } = checked(path, fstatSync(fd), bytesMax);
+  const bytes = new Uint8Array(size);
+  let length = 0;
+  while (length < size) {
+    const count = readSync(fd, bytes, length, size - length, null);
+    if (count === 0) break;
+    length += count;
   }
+  return bytes.subarray(0, length);
 }
 
 /** Returns `found` after checking the file's type, owner, mode and size. */

@@ -1,8 +1,8 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
-import { runChild, textIfReadable } from "../../host/sys/mod.ts";
+import { removedAtEnd, runChild, textIfReadable } from "../../host/sys/mod.ts";
 import { checkerOptions, isOutdatedOption, usesTypeScript5 } from "./checker_options.ts";
 import {
   hasInstalledRuntimeTypes,
@@ -45,19 +45,16 @@ export async function typeCheck(
 ): Promise<Problem[]> {
   const configuration = join(project, ".cell", `check-${process.pid}.json`);
   writeFileSync(configuration, JSON.stringify(await configurationFor(project, config, sources, declarations), null, 2));
-  try {
-    const { exitCode, stdout, stderr } = await runChecker(configuration, project);
-    const problems = parseProblems(stdout, project);
-    if (exitCode !== 0 && problems.length === 0) {
-      throw new CellError("INTERNAL", `the type checker ended with exit code ${exitCode}: ${(stdout + stderr).trim()}`);
-    }
-    // Only Cell's own defaults forbid a package without types, and they are no reason to refuse a user's program.
-    if (config === undefined) return problems.filter(({ code }) => code !== UNTYPED_PACKAGE);
-    return problems.filter((problem) => !isOutdatedOption(problem, config))
-      .map((problem) => (problem.file ?? configuration) === configuration ? inConfig(problem, config) : problem);
-  } finally {
-    rmSync(configuration, { force: true });
+  using _ = removedAtEnd(configuration);
+  const { exitCode, stdout, stderr } = await runChecker(configuration, project);
+  const problems = parseProblems(stdout, project);
+  if (exitCode !== 0 && problems.length === 0) {
+    throw new CellError("INTERNAL", `the type checker ended with exit code ${exitCode}: ${(stdout + stderr).trim()}`);
   }
+  // Only Cell's own defaults forbid a package without types, and they are no reason to refuse a user's program.
+  if (config === undefined) return problems.filter(({ code }) => code !== UNTYPED_PACKAGE);
+  return problems.filter((problem) => !isOutdatedOption(problem, config))
+    .map((problem) => (problem.file ?? configuration) === configuration ? inConfig(problem, config) : problem);
 }
 
 function runChecker(configuration: string, project: string) {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode, toCellError } from "../../base/mod.ts";
+import { CellError, toCellError, tolerating } from "../../base/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { findAbove } from "../../host/file_trust/mod.ts";
 
@@ -22,14 +22,8 @@ export function findPinnedSchema(source: string, service: string): Schema | unde
 }
 
 function readSchema(file: string): Schema | undefined {
-  let text: string;
-  try {
-    text = readFileSync(file, "utf8");
-  } catch (error) {
-    const code = errorCode(error);
-    if (code === "ENOENT" || code === "ENOTDIR" || code === "EACCES") return undefined;
-    throw error;
-  }
+  const text = tolerating(["ENOENT", "ENOTDIR", "EACCES"], () => readFileSync(file, "utf8"));
+  if (text === undefined) return undefined;
   try {
     return parseSchema(JSON.parse(text));
   } catch (error) {

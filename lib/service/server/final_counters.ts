@@ -18,7 +18,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { ProcessCounters, ProcessReading } from "../agent_api/mod.ts";
-import { HOUR, MIB, MINUTE } from "../../base/mod.ts";
+import { HOUR, MIB, MINUTE, succeeds } from "../../base/mod.ts";
 import { cacheDirectory, type Claim, home, ownFolder } from "../../host/home/mod.ts";
 import type { RpcServer, ServerStats } from "../../rpc/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
@@ -59,11 +59,8 @@ export function saveFinalCounters({ name: service, instance }: Claim, server: Rp
   const counters = (): ProcessCounters => countersOf({ ...server.stats(), totals: server.totals() });
   const folder = ownFolder();
   if (folder === undefined) return save({ service, instance, pid: process.pid }, counters);
-  try {
-    writeFileSync(join(folder, OWN_FILE), JSON.stringify(counters()));
-  } catch {
-    // On a full disk, only the counts of the last second are lost.
-  }
+  // On a full disk, only the counts of the last second are lost.
+  succeeds(() => writeFileSync(join(folder, OWN_FILE), JSON.stringify(counters())));
 }
 
 /** For the agent: passes on the counters that a sandboxed worker has left in its own folder. Never throws. */

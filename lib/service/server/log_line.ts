@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import type { ServerLogEntry } from "../../rpc/mod.ts";
 import { errorDetails } from "../errors/mod.ts";
 
@@ -14,9 +14,6 @@ export function logLine({ level, message, method, error }: ServerLogEntry): stri
 }
 
 function explain(error: Error): string[] {
-  try {
-    return errorDetails(error, undefined, error instanceof CellError ? TOLD : []);
-  } catch {
-    return ["  the error has more, which cannot be shown"];
-  }
+  const details = (): string[] => errorDetails(error, undefined, error instanceof CellError ? TOLD : []);
+  return orElse(details, ["  the error has more, which cannot be shown"]);
 }

@@ -1,6 +1,6 @@
 import { readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode, toCellError } from "../../base/mod.ts";
+import { toCellError, tolerating } from "../../base/mod.ts";
 import { isLonger, nodeOfMember, restoredFolders } from "../identity/mod.ts";
 import { readWholeStore, type WholeStore } from "../replica/mod.ts";
 
@@ -39,12 +39,7 @@ export function forgetRestored(parent: string): void {
   for (const folder of restoredFolders(parent)) {
     // Rename before deleting, so that another process cannot claim a half-deleted folder.
     const removed = join(parent, REMOVED + crypto.randomUUID());
-    try {
-      renameSync(folder, removed);
-    } catch (error) {
-      if (errorCode(error) === "ENOENT") continue;
-      throw error;
-    }
+    tolerating(["ENOENT"], () => renameSync(folder, removed));
     rmSync(removed, { recursive: true, force: true });
   }
 }

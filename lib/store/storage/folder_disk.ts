@@ -44,19 +44,15 @@ export class FolderDisk implements Disk {
   }
 
   async read(name: string, offset: number, bytesMax: number): Promise<Uint8Array> {
-    const file = await open(join(this.path, name), "r");
-    try {
-      const { size } = await file.stat();
-      const bytes = new Uint8Array(Math.max(0, Math.min(bytesMax, size - offset)));
-      for (let done = 0; done < bytes.length;) {
-        const { bytesRead } = await file.read(bytes, done, bytes.length - done, offset + done);
-        if (bytesRead === 0) return bytes.subarray(0, done);
-        done += bytesRead;
-      }
-      return bytes;
-    } finally {
-      await file.close();
+    await using file = await open(join(this.path, name), "r");
+    const { size } = await file.stat();
+    const bytes = new Uint8Array(Math.max(0, Math.min(bytesMax, size - offset)));
+    for (let done = 0; done < bytes.length;) {
+      const { bytesRead } = await file.read(bytes, done, bytes.length - done, offset + done);
+      if (bytesRead === 0) return bytes.subarray(0, done);
+      done += bytesRead;
     }
+    return bytes;
   }
 
   remove(name: string): Promise<void> {
@@ -64,13 +60,9 @@ export class FolderDisk implements Disk {
   }
 
   async syncFolder(): Promise<void> {
-    const folder = await open(this.path, "r");
-    try {
-      await folder.sync();
-      flushDriveCache(folder.fd);
-    } finally {
-      await folder.close();
-    }
+    await using folder = await open(this.path, "r");
+    await folder.sync();
+    flushDriveCache(folder.fd);
   }
 
   async freeBytes(): Promise<number> {

@@ -1,4 +1,4 @@
-import { errorCode, formatAddress } from "../../../base/mod.ts";
+import { errorCode, formatAddress, succeeds } from "../../../base/mod.ts";
 import { parseAddress } from "../transport/socket_address.ts";
 import type { DatagramReceiver } from "../transport/udp_socket.ts";
 import { ownInterfaces } from "./network_interfaces.ts";
@@ -57,11 +57,8 @@ export class MulticastSender {
   /** Sends a unicast answer. Ignores send errors, as if the datagram had been lost. */
   answer(to: string, datagram: Uint8Array): void {
     const address = parseAddress(to);
-    try {
-      if (address !== undefined) this.socket.send(datagram, address.port, address.host);
-    } catch {
-      // Treat it as a lost datagram. The asker repeats its question.
-    }
+    // Treat a failure as a lost datagram. The asker repeats its question.
+    if (address !== undefined) succeeds(() => this.socket.send(datagram, address.port, address.host));
   }
 
   unref(): void {

@@ -1,6 +1,7 @@
-import { closeSync, constants, openSync, readlinkSync, readSync, type Stats, statSync } from "node:fs";
+import { constants, openSync, readlinkSync, readSync, type Stats, statSync } from "node:fs";
 import { orElse } from "../../../base/mod.ts";
 import { SHARED_MEMORY } from "../file_events/mod.ts";
+import { ownedFile } from "../files/owned_file.ts";
 import type { Notification } from "./call_listener.ts";
 
 const VECTOR_BYTES = 16;
@@ -126,10 +127,6 @@ function sumOfVectors(thread: number, address: number, count: number): number {
 }
 
 function read(path: string, offset: number, length: number): Buffer {
-  const fd = openSync(path, "r");
-  try {
-    return scratch.subarray(0, readSync(fd, scratch, 0, length, offset));
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownedFile(openSync(path, "r"));
+  return scratch.subarray(0, readSync(file.fd, scratch, 0, length, offset));
 }

@@ -1,5 +1,4 @@
 import {
-  closeSync,
   constants,
   fchmodSync,
   linkSync,
@@ -12,6 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { CellError, errorCode, isDiskFull, MINUTE } from "../../../base/mod.ts";
+import { ownedFile } from "./owned_file.ts";
 import { syncFile, syncPath } from "./sync_path.ts";
 
 const { O_CREAT, O_EXCL, O_WRONLY } = constants;
@@ -87,16 +87,12 @@ function removeOrphans(folder: string, prefix: string): void {
 }
 
 function writeAndSync(path: string, bytes: Uint8Array, mode: number): void {
-  const fd = openSync(path, O_WRONLY | O_CREAT | O_EXCL, mode);
-  try {
-    // The umask may have cleared bits of the mode.
-    fchmodSync(fd, mode);
-    for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
-    // Sync before publishing, so that a power failure cannot leave the name without its contents.
-    syncFile(fd);
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownedFile(openSync(path, O_WRONLY | O_CREAT | O_EXCL, mode));
+  // The umask may have cleared bits of the mode.
+  fchmodSync(file.fd, mode);
+  for (let written = 0; written < bytes.length;) written += writeSync(file.fd, bytes, written);
+  // Sync before publishing, so that a power failure cannot leave the name without its contents.
+  syncFile(file.fd);
 }
 
 function unwritable(path: string, isPublished: boolean, error: unknown): CellError {

@@ -1,30 +1,23 @@
-import { closeSync, fsyncSync, openSync } from "node:fs";
+import { fsyncSync, openSync } from "node:fs";
 import { errnoName } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 import { systemCall } from "../ffi/system_call.ts";
+import { ownedFile } from "./owned_file.ts";
 
 /** The errors of a file system that does not support a full sync, such as a network share. */
 const UNSUPPORTED: readonly string[] = ["ENOTSUP", "EOPNOTSUPP", "EINVAL", "ENOTTY"];
 
 /** Syncs a file's contents or a folder's entries to disk, so that they survive a power failure. */
 export function syncPath(path: string | Buffer): void {
-  const fd = openSync(path, "r");
-  try {
-    syncFile(fd);
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownedFile(openSync(path, "r"));
+  syncFile(file.fd);
 }
 
 /** Syncs the whole file system that has `folder`. It blocks for the writes of other programs too. Only on Linux. */
 export function syncFileSystem(folder: string): void {
-  const fd = openSync(folder, "r");
-  try {
-    systemCall(`syncing the disk of ${folder}`, "syncfs", fd);
-  } finally {
-    closeSync(fd);
-  }
+  using file = ownedFile(openSync(folder, "r"));
+  systemCall(`syncing the disk of ${folder}`, "syncfs", file.fd);
 }
 
 /** Like `syncPath`, for an open file. */
