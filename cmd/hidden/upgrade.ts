@@ -8,7 +8,6 @@ import {
   checkBuild,
   explainedIfFull,
   failingBefore,
-  hashOf,
   isReplaceable,
   keepPrevious,
   lockUpgrade,
@@ -18,6 +17,7 @@ import {
   upgradeNode,
 } from "../../lib/agent/upgrade/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
+import { sha256OfFile } from "../../lib/host/sys/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { sourceCommitTimeMs } from "../version/source_commit.ts" with { type: "macro" };
 import type { Program } from "../command/command.ts";
@@ -70,7 +70,7 @@ async function install(file: string, allowsDowngrade: boolean): Promise<SshOutco
   // Fall back to the installed path. The kernel hides `/proc/PID/exe` of an agent to which its systemd unit grants a
   // capability.
   const { path, running } = agentBinary() ?? { path: COMMAND_BINARY, running: undefined };
-  if (running !== undefined && await hashOf(running) === await hashOf(file)) return "current";
+  if (running !== undefined && await sha256OfFile(running) === await sha256OfFile(file)) return "current";
   await checkBuild(file, running ?? path, allowsDowngrade);
   const sizeBytes = statSync(file).size;
   if (isReplaceable(path)) {

@@ -29,13 +29,10 @@ export class BridgeProcesses {
   async socketOf(target: BridgeTarget): Promise<string> {
     if (this.#hasEnded) throw new CellError("UNAVAILABLE", `reaching ${target.service}: the node agent is going down`);
     const key = bridgeArguments(target).join(" ");
-    let socket = this.#sockets.get(key);
-    if (socket === undefined) {
+    return await this.#sockets.getOrInsertComputed(key, () => {
       if (this.#sockets.size >= BRIDGES_MAX) throw tooMany(target);
-      socket = this.#start(target, () => this.#sockets.delete(key));
-      this.#sockets.set(key, socket);
-    }
-    return await socket;
+      return this.#start(target, () => this.#sockets.delete(key));
+    });
   }
 
   /** Tells all bridges to finish their calls and end. Resolves when they have ended; one that hangs is killed. */

@@ -2,14 +2,14 @@ import { chmodSync, readFileSync, readlinkSync, renameSync, rmSync, statSync } f
 import { dirname } from "node:path";
 import { CellError, holdsWithin, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
-import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
+import { commandOf, jsonIfReadable, sha256OfFile, syncPath } from "../../host/sys/mod.ts";
 import { connectToAgent, startDetached, waitForAgent } from "../../service/agent_client/mod.ts";
 import { Journal } from "../../service/history/mod.ts";
 import { isInMaintenance, OLD_AGENT_MS_MAX } from "./health_rules.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
 import { unitStartCommand } from "./systemd_unit.ts";
-import { hashOf, previousPath, recordFailure, stagedPath, upgradeFile } from "./upgrade_files.ts";
+import { previousPath, recordFailure, stagedPath, upgradeFile } from "./upgrade_files.ts";
 
 /** A service manager gets this long to start the agent again. */
 const MANAGER_MS_MAX = 20 * SECOND;
@@ -40,7 +40,7 @@ export function agentBinary(): { path: string; running: string } | undefined {
 export async function upgradeNode(binary: string): Promise<void> {
   const staged = stagedPath(binary);
   const previous = previousPath(binary);
-  const sha256 = await hashOf(staged);
+  const sha256 = await sha256OfFile(staged);
   let isSwapped = false;
   try {
     await beginAttempt();

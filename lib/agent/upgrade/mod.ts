@@ -9,14 +9,6 @@
 export { type Build, checkBuild } from "./builds.ts";
 export { agentBinary, beginAttempt, failingBefore, putBack, switchOver, upgradeNode } from "./guard.ts";
 export { agentPid } from "./node_health.ts";
-export {
-  assertSpace,
-  explainedIfFull,
-  hashOf,
-  isReplaceable,
-  keepPrevious,
-  lockUpgrade,
-  stagedPath,
-} from "./upgrade_files.ts";
+export { assertSpace, explainedIfFull, isReplaceable, keepPrevious, lockUpgrade, stagedPath } from "./upgrade_files.ts";
 export { UpgradeService } from "./upgrade_service.ts";
 export { blockingFindings, lacksCopies, lacksNodes } from "./health_rules.ts";

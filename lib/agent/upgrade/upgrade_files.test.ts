@@ -3,7 +3,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { GIB, MIB, YIELD_INTERVAL_MS } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { assertSpace, explainedIfFull, hashOf, keepPrevious, previousPath } from "./upgrade_files.ts";
+import { sha256OfFile } from "../../host/sys/mod.ts";
+import { assertSpace, explainedIfFull, keepPrevious, previousPath } from "./upgrade_files.ts";
 
 let binary: string;
 eachInFolder((folder) => writeFileSync(binary = join(folder, "cell"), "installed"));
@@ -21,7 +22,7 @@ test("the event loop keeps turning while a binary is hashed", async () => {
   let nowMs = 0;
   let turns = 0;
   using _slowMachine = spyOn(performance, "now").mockImplementation(() => nowMs += YIELD_INTERVAL_MS);
-  const hashed = hashOf(binary);
+  const hashed = sha256OfFile(binary);
   for (; Bun.peek.status(hashed) === "pending"; turns++) await new Promise(setImmediate);
   expect(await hashed).toBe(Bun.SHA256.hash(bytes, "hex"));
   expect(turns).toBeGreaterThanOrEqual(8);

@@ -11,7 +11,7 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { CellError, isDiskFull, MIB, periodicYield, succeeds } from "../../base/mod.ts";
+import { CellError, isDiskFull, MIB, succeeds } from "../../base/mod.ts";
 import { home, writeJson } from "../../host/home/mod.ts";
 import { jsonIfReadable, ownedFile, tryLockExclusive } from "../../host/sys/mod.ts";
 import type { UpgradeStatus } from "../../service/agent_api/mod.ts";
@@ -76,17 +76,6 @@ function isSameFile(one: string, other: string): boolean {
 /** Whether this user may rename a file to `binary`. */
 export function isReplaceable(binary: string): boolean {
   return succeeds(() => accessSync(dirname(binary), constants.W_OK));
-}
-
-/** The SHA-256 of a file. It yields to the event loop, because a board needs seconds for a binary. */
-export async function hashOf(path: string): Promise<string> {
-  const hasher = new Bun.CryptoHasher("sha256");
-  const yieldIfDue = periodicYield();
-  for await (const piece of Bun.file(path).stream()) {
-    hasher.update(piece);
-    await yieldIfDue();
-  }
-  return hasher.digest("hex");
 }
 
 /** Takes the node's upgrade lock. A child that inherits `fd` holds it, too. Throws ALREADY_EXISTS. */

@@ -3,6 +3,7 @@ import { open } from "node:fs/promises";
 import { zstdDecompressSync } from "node:zlib";
 import { CellError, holdsWithin, MIB, MINUTE, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
+import { sha256OfFile } from "../../host/sys/mod.ts";
 import { ownPlatform, roleOf } from "../../package/mod.ts";
 import type { AgentApi, Progress, UpgradeApi, UpgradeRequest, UpgradeStatus } from "../../service/agent_api/mod.ts";
 import { restartWhenUp, runsOtherProgram } from "../services/mod.ts";
@@ -13,7 +14,6 @@ import { readCondition } from "./node_health.ts";
 import {
   assertSpace,
   explainedIfFull,
-  hashOf,
   isReplaceable,
   isUpgrading,
   keepPrevious,
@@ -83,7 +83,7 @@ export class UpgradeService implements UpgradeApi {
     } catch (error) {
       throw explainedIfFull(error, this.binary, this.#running, sizeBytes);
     }
-    const found = await hashOf(staged);
+    const found = await sha256OfFile(staged);
     if (found !== sha256) {
       throw new CellError("INVALID_ARGUMENT", `receiving the binary: expected the hash ${sha256}, found ${found}`);
     }
@@ -117,7 +117,7 @@ export class UpgradeService implements UpgradeApi {
 
   /** Hashes the running binary once, however many calls arrive meanwhile. */
   #ownHash(): Promise<string> {
-    return this.#sha256 ??= hashOf(this.#running).catch((error: unknown) => {
+    return this.#sha256 ??= sha256OfFile(this.#running).catch((error: unknown) => {
       this.#sha256 = undefined;
       throw error;
     });

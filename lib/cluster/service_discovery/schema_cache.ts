@@ -76,11 +76,6 @@ export class SchemaCache {
 
   /** Runs `load` once for all concurrent requests with the same key. */
   #once(key: string, load: () => Promise<string | undefined>): Promise<string | undefined> {
-    let running = this.#running.get(key);
-    if (running === undefined) {
-      running = load().finally(() => this.#running.delete(key));
-      this.#running.set(key, running);
-    }
-    return running;
+    return this.#running.getOrInsertComputed(key, () => load().finally(() => this.#running.delete(key)));
   }
 }

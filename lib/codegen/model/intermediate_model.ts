@@ -272,3 +272,10 @@ export function isDeclaration(shape: Shape): shape is Declaration {
 export function recordOf(value: Shape): MapShape {
   return { kind: "map", id: -1, text: "a map", key: { kind: "string", id: -1, text: "string" }, value, isRecord: true };
 }
+
+/** Whether every value of a map's key is a string. JSON then has the map as an object, not as a list of pairs. */
+export function isTextKey(key: Shape): boolean {
+  if (key.kind === "union") return key.variants.every(({ shape }) => isTextKey(shape));
+  if (key.kind === "enum") return key.members.every(({ value }) => typeof value === "string");
+  return key.kind === "string" || (key.kind === "constant" && typeof key.value === "string");
+}

@@ -34,3 +34,4 @@ export { type MacroTargetLanguage, refuse, unreported } from "./macro_target_lan
 export { indented, type Lines, lines } from "./source_lines.ts";
 export { literalText } from "./union_decision_table.ts";
 export { literalName } from "./variant_names.ts";
+export { isTextKey } from "./intermediate_model.ts";

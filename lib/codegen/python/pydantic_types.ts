@@ -1,6 +1,7 @@
 import {
   type Declaration,
   indented,
+  isTextKey,
   type Lines,
   lines,
   type Literal,
@@ -66,7 +67,7 @@ export class PydanticTypes extends PythonTypes {
           : { ...shape.key, source: { kind: "string", checks: names } };
         return annotated(
           super.annotation({ ...shape, key }, hidden),
-          ...isText(key) ? [] : ["_Pairs()"],
+          ...isTextKey(key) ? [] : ["_Pairs()"],
           ...constraints,
         );
       }
@@ -231,13 +232,6 @@ function literalTypes(values: readonly Literal[]): string[] {
     ...fractions.map((value) => annotated("pydantic.StrictFloat", `_exactly(${value})`)),
     ...bigints ? [annotated(exactly(bigints), ...uncoerced(bigints), "_FROM_DIGITS", "_TO_DIGITS")] : [],
   ];
-}
-
-/** Whether every value of a map's key is a string. */
-function isText(key: Shape): boolean {
-  if (key.kind === "union") return key.variants.every(({ shape }) => isText(shape));
-  if (key.kind === "enum") return key.members.every(({ value }) => typeof value === "string");
-  return key.kind === "string" || (key.kind === "constant" && typeof key.value === "string");
 }
 
 function partsOf(shape: Exclude<Declaration, ObjectShape>): Shape[] {

@@ -151,13 +151,11 @@ export class RustTypes {
    * tuple structs.
    */
   isAlias(tuple: TupleShape): boolean {
-    let isAlias = this.#aliases.get(tuple);
-    if (isAlias === undefined) {
+    return this.#aliases.getOrInsertComputed(tuple, () => {
       const reached = new Set(unnamedParts(tuple));
       for (const shape of reached) for (const part of unnamedParts(shape)) reached.add(part);
-      this.#aliases.set(tuple, isAlias = unnamedParts(tuple).length <= TUPLE_LENGTH_MAX && !reached.has(tuple));
-    }
-    return isAlias;
+      return unnamedParts(tuple).length <= TUPLE_LENGTH_MAX && !reached.has(tuple);
+    });
   }
 
   hasDefault(shape: Shape): boolean {

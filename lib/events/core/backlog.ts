@@ -185,13 +185,10 @@ export class Backlog {
       return void this.#behindFar.add(job);
     }
     const target = job.key === null ? this.map.sideOf(shardOf(job.event.id)) : this.map.ownerOfKey(job.key)?.id ?? "";
-    let heap = this.#ready.get(target);
-    if (heap === undefined) {
-      this.#ready.set(
-        target,
-        heap = new MinHeap((one, other) => one.event.sequence < other.event.sequence),
-      );
-    }
+    const heap = this.#ready.getOrInsertComputed(
+      target,
+      () => new MinHeap((one, other) => one.event.sequence < other.event.sequence),
+    );
     heap.add(job);
   }
 }

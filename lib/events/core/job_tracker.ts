@@ -230,11 +230,10 @@ export class JobTracker {
   #open({ sequence, id, publishedAtMs, bytes, jobs }: WaitingEvent): OpenEvent {
     const event: OpenEvent = { sequence, id, publishedAtMs, bytes, jobs: [], open: jobs.length };
     for (const { handler, key, keyRule, attempts, failures } of jobs) {
-      let backlog = this.backlogs.get(handler);
-      if (backlog === undefined) {
-        backlog = new Backlog(handler, (job) => this.#isBehindFarNode(job));
-        this.backlogs.set(handler, backlog);
-      }
+      const backlog = this.backlogs.getOrInsertComputed(
+        handler,
+        () => new Backlog(handler, (job) => this.#isBehindFarNode(job)),
+      );
       const job: Job = { event, backlog, key, keyRule, state: "new", attempts, failures, crashes: 0, dueMs: 0 };
       event.jobs.push(job);
       backlog.jobs.add(job);

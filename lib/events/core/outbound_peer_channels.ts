@@ -68,13 +68,10 @@ export class OutboundPeerChannels {
     const nowMs = this.host.steadyMs();
     let isSettled = true;
     for (const node of nodes) {
-      let channel = this.#channels.get(node);
-      if (channel === undefined) {
-        this.#channels.set(
-          node,
-          channel = { report: undefined, isDialed: false, sinceMs: -Infinity, neededMs: 0, losses: 0 },
-        );
-      }
+      const channel = this.#channels.getOrInsertComputed(
+        node,
+        () => ({ report: undefined, isDialed: false, sinceMs: -Infinity, neededMs: 0, losses: 0 }),
+      );
       channel.neededMs = nowMs;
       if (!channel.isDialed && nowMs - channel.sinceMs >= backoffMs(channel.losses, REDIAL_MS_FIRST, REDIAL_MS_MAX)) {
         channel.isDialed = true;

@@ -40,16 +40,13 @@ export class ShardLocks {
   constructor(private readonly host: Pick<EventHost, "selfId" | "request" | "reply">) {}
 
   of(handler: string, shard: number): ShardLock {
-    let locks = this.#locks.get(handler);
-    if (locks === undefined) this.#locks.set(handler, locks = new Map());
-    let lock = locks.get(shard);
-    if (lock === undefined) {
+    const locks = this.#locks.getOrInsertComputed(handler, () => new Map());
+    return locks.getOrInsertComputed(shard, () => {
       const keys = new Set<string>();
       const claims = new Map();
       const claimants = new Map();
-      locks.set(shard, lock = { handler, shard, keys, instance: "", wanted: 0, hasRun: false, claims, claimants });
-    }
-    return lock;
+      return { handler, shard, keys, instance: "", wanted: 0, hasRun: false, claims, claimants };
+    });
   }
 
   /**

@@ -19,11 +19,6 @@ export class UntrustedPackageFilter {
   has(path: string): boolean {
     const place = NODE_MODULES.exec(path)?.[0] ?? (basename(path) === "package.json" ? path : undefined);
     if (place === undefined) return false;
-    let isHidden = this.#places.get(place);
-    if (isHidden === undefined) {
-      isHidden = inspectPath(place, this.#users)?.objection !== undefined;
-      this.#places.set(place, isHidden);
-    }
-    return isHidden;
+    return this.#places.getOrInsertComputed(place, () => inspectPath(place, this.#users)?.objection !== undefined);
   }
 }

@@ -3,11 +3,11 @@
  * conda. It names only the folders with their code, because credentials lie right beside those: `etc/npmrc` in a
  * version of nvm, `pip.conf` in a venv, `.condarc`, `credentials.toml` beside `.cargo/bin`.
  */
-import { closeSync, existsSync, lstatSync, openSync, readdirSync, readlinkSync, readSync, realpathSync } from "node:fs";
+import { existsSync, lstatSync, openSync, readlinkSync, readSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { orElse, SECOND } from "../../base/mod.ts";
-import { textIfReadable } from "../sys/mod.ts";
+import { namesIfReadable, ownedFile, textIfReadable } from "../sys/mod.ts";
 import { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import { SYSTEM_PROGRAMS } from "./system_files.ts";
 
@@ -115,12 +115,12 @@ function isSystem(path: string): boolean {
 /** The packages of `pip install --user`. */
 function userSitePackages(): string[] {
   const lib = join(homedir(), ".local/lib");
-  return namesIn(lib).filter((name) => name.startsWith("python3")).map((name) => join(lib, name));
+  return namesIfReadable(lib).filter((name) => name.startsWith("python3")).map((name) => join(lib, name));
 }
 
 function uvPythonFolders(): string[] {
   const root = join(homedir(), ".local/share/uv/python");
-  return namesIn(root).map((name) => join(root, name, "bin")).filter(existsSync);
+  return namesIfReadable(root).map((name) => join(root, name, "bin")).filter(existsSync);
 }
 
 /** The folders with the code of the installation that has `program`. Empty for a program that stands alone. */
@@ -148,7 +148,7 @@ function isPersonal(folder: string): boolean {
 }
 
 function partNames(root: string, programFolder: string): string[] {
-  const names = namesIn(root);
+  const names = namesIfReadable(root);
   if (programFolder === "shims") return names.filter((name) => MANAGER_PARTS.test(name));
   if (programFolder !== "bin" || !names.some((name) => /^lib(?:64|exec)?$/.test(name))) return [];
   return [...PARTS, ...Object.entries(MARKED_PARTS).flatMap(([mark, parts]) => names.includes(mark) ? parts : [])];
@@ -181,18 +181,11 @@ function askManager(manager: string, shim: string, folder: string): string | und
   return answer;
 }
 
-function namesIn(folder: string): string[] {
-  return orElse(() => readdirSync(folder), []);
-}
-
 /** The start of a file. Empty if it cannot be read, since a binary may be executable without being readable. */
 function headOf(path: string): string {
-  const file = orElse(() => openSync(path, "r"), undefined);
-  if (file === undefined) return "";
-  try {
-    const head = Buffer.alloc(HEAD_BYTES);
-    return head.toString("utf8", 0, readSync(file, head));
-  } finally {
-    closeSync(file);
-  }
+  const fd = orElse(() => openSync(path, "r"), undefined);
+  if (fd === undefined) return "";
+  using _ = ownedFile(fd);
+  const head = Buffer.alloc(HEAD_BYTES);
+  return head.toString("utf8", 0, readSync(fd, head));
 }

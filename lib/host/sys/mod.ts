@@ -120,3 +120,4 @@ export { enlargePipe, makePipe, type Pipe } from "./files/make_pipe.ts";
 export { descendantUsage, ownUsage, ProcessTree, treeRootOf } from "./process/process_tree.ts";
 export { TreeWatcher } from "./process/tree_watcher.ts";
 export { pauseAfter, PolledPipe } from "./files/polled_pipe.ts";
+export { sha256OfFile } from "./files/sha256_of_file.ts";

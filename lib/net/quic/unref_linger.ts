@@ -29,8 +29,7 @@ class UnrefLinger {
   }
 
   release(link: Closable, lingerMs: number): void {
-    let entry = this.links.get(link);
-    if (entry === undefined) this.links.set(link, entry = { lingerMs, releasedAtMs: undefined, timer: undefined });
+    const entry = this.links.getOrInsertComputed(link, () => ({ lingerMs, releasedAtMs: undefined, timer: undefined }));
     entry.releasedAtMs ??= performance.now();
     if (entry.timer === undefined && this.listenerCount === 0) this.checkAfter(lingerMs, link, entry);
   }

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { CellError, toCellError } from "../../base/mod.ts";
+import { sha256OfFile } from "../../host/sys/mod.ts";
 import { isOpenPackage, storedSourceFile } from "../../package/mod.ts";
 import {
   ownAuthor,
@@ -85,7 +86,9 @@ export class SeedCatalog {
     const file = statSync(path, { throwIfNoEntry: false });
     if (file === undefined) return undefined;
     const stamp = `${file.ino} ${file.size} ${file.mtimeMs}`;
-    if (this.#sourceHashes.get(sha256)?.stamp !== stamp) this.#sourceHashes.set(sha256, { stamp, hash: hashOf(path) });
+    if (this.#sourceHashes.get(sha256)?.stamp !== stamp) {
+      this.#sourceHashes.set(sha256, { stamp, hash: sha256OfFile(path) });
+    }
     return this.#sourceHashes.get(sha256)!.hash;
   }
 
@@ -108,10 +111,4 @@ function factsOf(authority: PublicKey): Omit<AuthorFacts, "stamp"> {
   const releases = history ? [...releasesByService(history).values()].flat() : [];
   const open = releases.filter((release) => release.open !== undefined);
   return { head: history?.lines.at(-1)?.hash ?? "", open };
-}
-
-async function hashOf(path: string): Promise<string> {
-  const hasher = new Bun.CryptoHasher("sha256");
-  for await (const chunk of Bun.file(path).stream()) hasher.update(chunk);
-  return hasher.digest("hex");
 }

@@ -11,7 +11,7 @@ import {
   programSettings,
   publicPortsOf,
   readConfigText,
-  type ServiceConfig,
+  type ServiceIdentity,
   serviceIdentity,
 } from "../../package/mod.ts";
 import { APP_KEYS } from "./app_keys.ts";
@@ -19,14 +19,8 @@ import { appFolderAround, findServiceFolders } from "./find_services.ts";
 import { readStageTables, type StageTables } from "./stage_tables.ts";
 import { appFilesCommand, servicesDirectlyIn } from "./plain_services.ts";
 
-/** One service of an application. */
-export interface AppService {
-  readonly name: string;
-  /** The absolute path of the service's folder. */
-  readonly folder: string;
-  /** The service's own `cell.toml`, without a stage's overrides. */
-  readonly config: ServiceConfig;
-}
+/** One service of an application. Its `config` is its own `cell.toml`, without a stage's overrides. */
+export type AppService = ServiceIdentity;
 
 /** An application as its folder describes it. */
 export interface App extends AppNames {

@@ -1,4 +1,5 @@
 import type { Cursor } from "./cursor.ts";
+import { readInt32 } from "./fixed_width_numbers.ts";
 
 /** The maximum size of the header of an array or a map. */
 export const HEADER_BYTES_MAX = 5;
@@ -12,9 +13,7 @@ function read16(cursor: Cursor): number {
 function read32(cursor: Cursor): number {
   const { bytes, position } = cursor;
   cursor.position = position + 4;
-  return ((bytes[position]! << 24) | (bytes[position + 1]! << 16) | (bytes[position + 2]! << 8) |
-    bytes[position + 3]!) >>>
-    0;
+  return readInt32(bytes, position) >>> 0;
 }
 
 /** Reads a byte, or 0 past the end of the buffer. The position is then past the end too, which reveals the error. */

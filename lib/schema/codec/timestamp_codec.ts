@@ -1,4 +1,5 @@
 import type { Cursor } from "./cursor.ts";
+import { readInt32 } from "./fixed_width_numbers.ts";
 
 /** The maximum size of a timestamp: lead byte, length, type, 4 bytes of nanoseconds and 8 of seconds. */
 export const TIMESTAMP_BYTES_MAX = 15;
@@ -58,7 +59,5 @@ export function readTimestamp(cursor: Cursor, lead: number): number | undefined 
 }
 
 function uint32(bytes: Uint8Array, position: number): number {
-  return (
-    (bytes[position]! << 24) | (bytes[position + 1]! << 16) | (bytes[position + 2]! << 8) | bytes[position + 3]!
-  ) >>> 0;
+  return readInt32(bytes, position) >>> 0;
 }

@@ -1,11 +1,10 @@
 import type { Advertisement } from "../agent_api/mod.ts";
 import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
-import type { Link } from "../../net/mod.ts";
 import type { NodeAgent } from "./local_agent_client.ts";
 import { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";
 import type { ProcessCredentials } from "./process_credentials.ts";
 import { OFFLINE_POLL_MS, ReconnectingStream } from "./reconnecting_stream.ts";
-import type { NetworkListener } from "./transports.ts";
+import type { NetworkListener, NetworkListenerOptions } from "./transports.ts";
 
 /** The first delay between checks of whether a starting agent has its network on. It doubles up to `POLL_MS`. */
 export const POLL_FIRST_MS = 250 * MS;
@@ -13,14 +12,9 @@ export const POLL_FIRST_MS = 250 * MS;
 export const POLL_MS = 5 * SECOND;
 
 /** The options of `InstanceAdvertiser`. */
-export interface InstanceAdvertiserOptions {
+export interface InstanceAdvertiserOptions extends NetworkListenerOptions {
   readonly agent: NodeAgent;
   readonly advertisement: Omit<Advertisement, "quicPort" | "tlsPort">;
-  /** Decides whether another cluster may connect. @default none may */
-  readonly admitsCluster?: ((clusterKey: string) => boolean) | undefined;
-  onLink(link: Link): void;
-  /** Called for each refused connection, and when the instance cannot listen. */
-  onRefused(error: CellError): void;
 }
 
 /** An instance's listener and advertisement while the network is on. */

@@ -113,6 +113,7 @@ export interface NetworkListener {
 /** The callbacks of `listenToNetwork`. */
 export interface NetworkListenerOptions {
   onLink(link: Link): void;
+  /** Called for each refused connection, and when the instance cannot listen. */
   onRefused(error: CellError): void;
   /** Decides whether another cluster may connect, over TLS. @default none may */
   readonly admitsCluster?: ((clusterKey: string) => boolean) | undefined;

@@ -1,6 +1,7 @@
 import { CellError, jsonText } from "../../../base/mod.ts";
 import {
   type Doc,
+  isTextKey,
   type Lines,
   type ListShape,
   type Literal,
@@ -210,7 +211,7 @@ export class BoundedTypes {
     const key = `entry ${parts.map(({ table }) => table)}`;
     const words = `${parts.map((part) => part.words).join(" ")} entry`;
     const entry = this.#shared(key, () => this.#fieldsOf(key, words, "tuple", slots, place));
-    return this.#list(isText(shape.key) ? "RECORD" : "LIST", entry, shape);
+    return this.#list(isTextKey(shape.key) ? "RECORD" : "LIST", entry, shape);
   }
 
   #nullable(value: BoundedType): BoundedType {
@@ -292,13 +293,6 @@ function declaredBound({ source }: Shape): number | undefined {
     .filter(([name]) => ["maxLength", "maxItems", "maxProperties"].includes(name))
     .map(([, limit]) => Number(limit));
   return limits.length === 0 ? undefined : Math.min(...limits);
-}
-
-/** Whether the gateway writes a map with such keys as an object, and not as a list of pairs. */
-function isText(key: Shape): boolean {
-  if (key.kind === "union") return key.variants.every(({ shape }) => isText(shape));
-  if (key.kind === "enum") return key.members.every(({ value }) => typeof value === "string");
-  return key.kind === "constant" ? typeof key.value === "string" : key.kind === "string";
 }
 
 /** The runtime tries variants in order. A string takes any literal, and a number takes the string "NaN". */

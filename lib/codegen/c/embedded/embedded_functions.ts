@@ -1,15 +1,9 @@
 import { jsonText } from "../../../base/mod.ts";
-import type { Doc, Lines, Operation, Parameter, Shape } from "../../model/mod.ts";
+import type { Operation, Parameter, Shape } from "../../model/mod.ts";
+import type { CFunction } from "../c_functions.ts";
 import { quoted } from "../c_syntax.ts";
 import { type CTypes, isUnit, listOf } from "../c_types.ts";
 import type { BoundedType, BoundedTypes } from "./bounded_types.ts";
-
-/** A public function of an embedded client. */
-export interface EmbeddedFunction {
-  readonly doc: Doc;
-  readonly signature: string;
-  readonly body: Lines;
-}
 
 const CLIENT = "cell_mcu_client *client";
 
@@ -19,7 +13,7 @@ export function embeddedFunctions(
   method: Operation,
   names: CTypes,
   types: BoundedTypes,
-): EmbeddedFunction[] {
+): CFunction[] {
   const identifiers = names.localNames(method.params, ["client", "args", "result"]);
   const isWholeBody = method.params.length === 1 && method.params[0]!.form === "single";
   const params = method.params.map((param, index) => {
