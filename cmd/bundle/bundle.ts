@@ -1,7 +1,7 @@
 import { createReadStream, openSync } from "node:fs";
 import { counted, formatSize, nameList, parseSizeBytes, UsageError } from "../../lib/base/mod.ts";
 import type { BundleReport } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
@@ -34,7 +34,8 @@ function exportCommand(): AnyCommand {
     .option("--max-size <size>", "leave out what does not fit, such as 50KB", parseSize)
     .option("--json", JSON_FIELDS)
     .action(async (file, { for: node, maxSize = null, json }) => {
-      const report = await withAgent((agent) => saveBundle(file, agent.exportBundle(node, maxSize)));
+      await using agent = await connectToAgent();
+      const report = await saveBundle(file, agent.exportBundle(node, maxSize));
       if (json) await printJson(report);
       say(`${file}: ${formatSize(report.bytes)} for ${report.node}, with ${contentsOf(report) || "no news"}`);
       if (report.eventsLeft > 0) say(`${counted(report.eventsLeft, "event")} did not fit`);
@@ -52,7 +53,8 @@ function importCommand(): AnyCommand {
     .option("--json", JSON_FIELDS)
     .action(async (file, { json }) => {
       const bytes = createReadStream(file, { fd: openSync(file, "r") });
-      const report = await withAgent((agent) => agent.importBundle(bytes));
+      await using agent = await connectToAgent();
+      const report = await agent.importBundle(bytes);
       if (json) await printJson(report);
       say(`${file}: from ${report.node}, ${contentsOf(report) || "nothing new"}`);
       if (report.eventsLeft > 0) {
@@ -62,11 +64,6 @@ function importCommand(): AnyCommand {
       }
       warn(report.warnings);
     });
-}
-
-async function withAgent(ask: (agent: AgentClient) => Promise<BundleReport>): Promise<BundleReport> {
-  await using agent = await connectToAgent();
-  return await ask(agent);
 }
 
 function contentsOf({ events, acknowledged, records, packages, sealedFiles, isRenewal }: BundleReport): string {

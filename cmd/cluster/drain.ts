@@ -1,5 +1,5 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectFleet } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -40,7 +40,7 @@ export function command(program: Program): AnyCommand {
     .option("--json", "print { node, isDrained, remaining, staying }")
     .action(async (node, { undo, leaveData, detach, json }) => {
       if (undo && leaveData) throw new UsageError("--undo moves no data: leave out --leave-data");
-      await using agent = await connectFleet(node).catch((error: unknown) => {
+      await using agent = await connectToAgent({ node }).catch((error: unknown) => {
         if (!undo && error instanceof CellError && error.code === "UNAVAILABLE") error.message += OFF_ADVICE;
         throw error;
       });

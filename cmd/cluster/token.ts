@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
 import { type IssuedToken, type OpenToken, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, askFleet, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
@@ -82,7 +82,7 @@ async function tellOfFounding(agent: AgentClient, before: string): Promise<void>
   if (cluster === before) return;
   say(`this node was out of cluster ${shortNodeId(before)}, and has founded cluster ${shortNodeId(cluster)}`);
   say("other nodes of the old one follow with cell leave, then cell join TOKEN");
-  const stopped = (await askFleet(agent)).services.filter(({ isStopped }) => isStopped);
+  const stopped = (await agent.fleet()).services.filter(({ isStopped }) => isStopped);
   warn(
     stopped.map(({ name }) =>
       `${name} is stopped. If another node has its files, let that node join first. To start it: cell restart ${name}`

@@ -6,7 +6,6 @@ import {
   connectToOwner,
   findKept,
   keptNames,
-  whereaboutsOf,
 } from "../../lib/service/agent_client/mod.ts";
 
 /**
@@ -19,7 +18,7 @@ export async function connectToServiceNode(service: string, on: string | undefin
   if (kept === null) {
     const here = (await own.status()).services.map(({ name }) => name);
     if (on !== undefined || here.includes(service)) return await connectToAgent({ node: on });
-    const { deployedOn, absence } = await whereaboutsOf(own, service);
+    const { deployedOn, absence } = await own.whereabouts(service);
     if (deployedOn.length > 0) return await connectToAgent({ node: onlyOne(service, deployedOn) });
     if (absence !== null) throw new CellError("UNAVAILABLE", absence);
     const near = didYouMean(service, new Set([...here, ...await keptNames(own)]));

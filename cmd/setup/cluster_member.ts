@@ -10,7 +10,7 @@ import {
 } from "../../lib/base/mod.ts";
 import { joinWarnings } from "../../lib/deploy/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, askFleet, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
@@ -59,7 +59,7 @@ export async function connectToMember(host: string, isDryRun: boolean): Promise<
   // Create a short-lived token just to turn the node's network on, because only then does the node publish its preset
   // of network timeouts.
   if (!status.network && !isDryRun) await agent.createToken({ ttlMs: SECOND });
-  const { nodes } = await askFleet(agent);
+  const { nodes } = await agent.fleet();
   const sharesClusterWith = (statusJson: string): boolean => {
     const other: ClusterStatus | null = JSON.parse(statusJson || "null");
     return other?.cluster === status.cluster && !isOut(other);

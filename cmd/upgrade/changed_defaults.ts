@@ -1,12 +1,6 @@
 /** The changes of this version for which a running cluster may need a step. `CHANGELOG.md` has all changes and their steps. */
 import { nameList } from "../../lib/base/mod.ts";
-import {
-  type AgentClient,
-  answeringMembers,
-  askNodes,
-  assertSupported,
-  connectToAgent,
-} from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { ROLES } from "../roles.ts";
 import { STATUS_MS_MAX } from "./through_agent.ts";
 
@@ -60,16 +54,12 @@ const CHANGES: readonly Change[] = [{
     `${handlers}: dead letters stay until you retry or drop them, and fail cell health --all. See cell events dead`,
 }];
 
-/**
- * Returns a line for each change that concerns a node of an earlier version; none if the cluster has no such node. Throws
- * like `assertSupported`.
- */
+/** Returns a line for each change that concerns a node of an earlier version; none if the cluster has no such node. */
 export async function changedDefaults(): Promise<string[]> {
   await using own = await connectToAgent({ timeoutMs: STATUS_MS_MAX });
-  const members = await own.members();
-  // The upgraded nodes would refuse such a node, and so cut it off from its cluster.
-  for (const { name, version, state } of members) if (state !== "left") assertSupported({ node: name, version });
-  const earlier = answeringMembers(members).filter(({ version }) => Bun.semver.satisfies(version, `<${SINCE}`));
+  const earlier = answeringMembers(await own.members()).filter(({ version }) =>
+    Bun.semver.satisfies(version, `<${SINCE}`)
+  );
   if (earlier.length === 0) return [];
   const answers = await askNodes(earlier, async (agent, { name }) => {
     const services = (await agent.status()).services.map(({ name }) => name);

@@ -76,7 +76,7 @@ export class AgentLink {
     if (!this.#isRegistered || this.#isSending) return;
     this.#isSending = true;
     await this.#client?.call("reportLoad", [this.worker.instance, process.pid, sample]).catch(() => {});
-    // Ignore a failure, because an older agent does not have `reportCallers`.
+    // A lost report only leaves these calls uncounted.
     if (callers.length > 0) await this.#client?.call("reportCallers", [this.worker.service, callers]).catch(() => {});
     this.#isSending = false;
   }
@@ -102,13 +102,13 @@ export class AgentLink {
     await this.#callWithRetries("register", 0);
   }
 
-  /** Asks for the time until this instance's start times out. 0 if the agent stays absent or is too old. */
+  /** Asks for the time until this instance's start times out. 0 if the agent stays absent. */
   async startLeftMs(): Promise<number> {
     const args = [this.worker.instance, process.pid];
     return await this.#callWithRetries("startLeftMs", RESTART_MS_MAX, args).catch(() => 0) as number;
   }
 
-  /** Asks whether this draining instance may keep serving its calls. False if the agent is absent or too old. */
+  /** Asks whether this draining instance may keep serving its calls. False if the agent is absent. */
   async mayFinish(): Promise<boolean> {
     const client = await this.#connect();
     return await client?.call("mayFinish", [this.worker.instance, process.pid]).catch(() => false) === true;

@@ -43,7 +43,7 @@ export class SharedMemoryHeartbeats {
       if ("fd" in handle) await offer(handle.fd);
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
-      // The agent is of an earlier version, or the kernel refuses the page: heartbeats stay calls.
+      // The agent or the kernel refuses the page: heartbeats stay calls.
       this.#isRefused = true;
     }
   }

@@ -209,17 +209,6 @@ test("a mirror that refuses a package gets no history, and a package that nobody
   expect(releasesIn(path, authority)).toEqual(["exchange 1", "exchange 2"]);
 });
 
-test("an author is told of a mirror that Cell 0.1.0 cannot read", async () => {
-  await using alice = new AuthorMachine();
-  const empty = server.create("empty.git").path;
-  const described = server.create("described.git").path;
-  const readme = async () => ({ content: Buffer.from("Hello"), message: "Describe" });
-  await new RemoteGitRepository(parseGitAddress(described)).change("refs/heads/main", "README.md", readme);
-  const { stderr } = await alice.cell(AuthorMachine.words(alice.service("exchange", 1), [empty, described]));
-  expect(stderr).toContain(`cannot install from ${described}`);
-  expect(stderr).not.toContain(`cannot install from ${empty}`);
-});
-
 test("a branch with only an empty commit belongs to a project", async () => {
   await using alice = new AuthorMachine();
   const { path } = server.create("begun.git");

@@ -1,7 +1,7 @@
 import { nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { failuresOf } from "../../../lib/deploy/app/mod.ts";
 import { stepsOf } from "../../../lib/project/app/mod.ts";
-import { type AgentClient, connectToAgent, findKept, whereaboutsOf } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, findKept } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../command/exit_code.ts";
 import { servicesOfApp } from "../../options/app_services.ts";
 
@@ -40,5 +40,5 @@ export async function changeEachService(operand: string, { first, approve, apply
 async function nodesOf(agent: AgentClient, service: string): Promise<(string | undefined)[]> {
   if (await findKept(agent, service) !== null) return [undefined];
   const isHere = (await agent.status()).services.some(({ name }) => name === service);
-  return [...isHere ? [undefined] : [], ...(await whereaboutsOf(agent, service)).deployedOn];
+  return [...isHere ? [undefined] : [], ...(await agent.whereabouts(service)).deployedOn];
 }

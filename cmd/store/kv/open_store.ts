@@ -23,10 +23,7 @@ export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = S
   }, { intervalMs: POLL_MS });
 }
 
-/**
- * Returns the error for a missing store. A node that has left may still have the store, since older nodes do not
- * announce their roles.
- */
+/** Returns the error for a missing store. A node that has left may still have it. */
 async function noStoreError(cause: CellError): Promise<CellError> {
   const advice = "`cell deploy consensus` makes one, with --instances 3 one of three members";
   const left = (await knownNodes()).filter(({ state }) => state === "left").map(({ name }) => name);

@@ -55,10 +55,7 @@ export class WorkerSamples {
     return { ...report, custom: typeof custom === "number" ? custom : undefined };
   }
 
-  /**
-   * Derives a sample from the heartbeat of a worker that sends none, because it is an older version or was not asked
-   * yet.
-   */
+  /** Derives a sample from the heartbeat of a worker that has not been asked for samples yet. */
   standIn(pid: number, load: InstanceLoad, spanMs: number): Sample | undefined {
     const worker = this.#workers.get(pid);
     if (worker === undefined || worker.isSampling) return undefined;

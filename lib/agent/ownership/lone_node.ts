@@ -9,7 +9,7 @@ export interface PendingJoin extends Disposable {
 
 /**
  * Exempts the `exactly-one` services without `[cell.data]` from their leases while this node is the cluster's only member.
- * Older nodes obey only the lease, so a join waits until each worker is bound by its lease again.
+ * Other nodes obey only the lease, so a join waits until each worker is bound by its lease again.
  */
 export class LoneNode {
   readonly #joins = new Set<PendingJoin>();

@@ -16,7 +16,7 @@ import { SilentCopies } from "./silent_copies.ts";
 import { UnprotectedMark } from "./unprotected_mark.ts";
 
 const REVIEW_MS = 500 * MS;
-/** How long a worker may take to accept a deadline when a reservation ends. One of Cell 0.2.0 never confirms that. */
+/** How long a worker may take to accept a deadline when a reservation ends. */
 const DEADLINE_WAIT_MS = 10 * SECOND;
 
 interface Waiter {

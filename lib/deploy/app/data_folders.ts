@@ -1,11 +1,5 @@
 import { nameList, SECOND } from "../../base/mod.ts";
-import {
-  type AgentClient,
-  answeringMembers,
-  askNodes,
-  findKept,
-  whereaboutsOf,
-} from "../../service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes, findKept } from "../../service/agent_client/mod.ts";
 
 const ANSWER_MS_MAX = 3 * SECOND;
 
@@ -15,7 +9,7 @@ const ANSWER_MS_MAX = 3 * SECOND;
  */
 export async function findFiles(agent: AgentClient, services: readonly string[]): Promise<Map<string, string[]>> {
   if (services.length === 0) return new Map();
-  const ask = (node: AgentClient) => Promise.all(services.map((service) => whereaboutsOf(node, service)));
+  const ask = (node: AgentClient) => Promise.all(services.map((service) => node.whereabouts(service)));
   const others = answeringMembers(await agent.members()).filter(({ isSelf }) => !isSelf);
   const [{ node }, here, asked] = await Promise.all([agent.status(), ask(agent), askNodes(others, ask, ANSWER_MS_MAX)]);
   const answers = new Map(asked.map(({ member, value }) => [member.name, value])).set(node, here);

@@ -1,7 +1,6 @@
 /** Warnings for commands that separate a service from its data files. */
 import { nameList } from "../../base/mod.ts";
 import type { KeptService } from "../../service/agent_api/mod.ts";
-import { whereaboutsOf } from "../../service/agent_client/mod.ts";
 import { type Context, report, type Reporter } from "../model/mod.ts";
 import { neededCopyWarnings } from "./copy_warnings.ts";
 
@@ -57,7 +56,7 @@ export function warnOfUnmigratedFiles(context: Reporter, { name, holders }: Kept
 
 /** Before a deploy to one node, warns if other nodes have files from another deployment of the service. */
 export async function warnOfFilesElsewhere(context: Context, service: string): Promise<void> {
-  const { filesOn: nodes } = await whereaboutsOf(context.agent, service);
+  const { filesOn: nodes } = await context.agent.whereabouts(service);
   if (nodes.length === 0) return;
   const text =
     `${service} has files on ${nameList(nodes)}, and runs without them on this node. To use them, remove it here and ` +

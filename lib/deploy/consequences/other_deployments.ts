@@ -1,7 +1,7 @@
 /** Warnings for a service that is deployed by hand on several nodes. Each node has variables, secrets and releases of its own. */
 import { nameList } from "../../base/mod.ts";
 import type { DeployRequest, ServiceGuards } from "../../service/agent_api/mod.ts";
-import { type AgentClient, askNodes, whereaboutsOf } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { guardWarnings, VARIABLE_PREFIX } from "./change_summary.ts";
 
@@ -16,7 +16,7 @@ interface Deployment {
 
 /** After a change on the node of `agent` only, warns that other nodes also have the service. */
 export async function warnOfUnchangedNodes(context: Context, service: string): Promise<void> {
-  const { deployedOn } = await whereaboutsOf(context.agent, service);
+  const { deployedOn } = await context.agent.whereabouts(service);
   if (deployedOn.length === 0) return;
   const advice = `To change it there, add --on ${deployedOn[0]}`;
   const text = `${service} is also deployed on ${nameList(deployedOn)}, where nothing changes. ${advice}`;
@@ -34,7 +34,7 @@ export async function warnOfBareNodes(
 ): Promise<void> {
   const { agent } = context;
   if (newNodes.length === 0) return;
-  const { deployedOn } = await whereaboutsOf(agent, service);
+  const { deployedOn } = await agent.whereabouts(service);
   const all = await deploymentsOn(agent, service, [...deployedOn, ...newNodes]);
   // Do not warn of existing variables if the command line gives variables, because those replace the variables on every
   // node.
@@ -59,7 +59,7 @@ export async function warnOfTakeoverLosses(
   after: ServiceGuards,
 ): Promise<void> {
   const { agent } = context;
-  const { deployedOn } = await whereaboutsOf(agent, service);
+  const { deployedOn } = await agent.whereabouts(service);
   if (deployedOn.length === 0) return;
   const all = await deploymentsOn(agent, service, deployedOn);
   const own = all.find(({ node }) => !deployedOn.includes(node));

@@ -2,7 +2,7 @@ import { CellError, orElse, toCellError } from "../../base/mod.ts";
 import { CAPSID_DEFAULTS } from "../../host/sandbox/mod.ts";
 import { type BuiltPackage, packageManifest } from "../../package/mod.ts";
 import type { ServiceGuards } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, whereaboutsOf } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { unknownGuardsWarning } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { deployedPackage } from "./deployed_package.ts";
@@ -66,7 +66,7 @@ export class InheritedGuards {
    */
   async #elsewhere(service: string): Promise<ServiceGuards> {
     let guards: ServiceGuards = {};
-    for (const node of (await whereaboutsOf(this.context.agent, service)).deployedOn) {
+    for (const node of (await this.context.agent.whereabouts(service)).deployedOn) {
       try {
         await using other = await connectToAgent({ node });
         guards = { ...await this.#on(other, service), ...guards };

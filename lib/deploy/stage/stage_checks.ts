@@ -1,7 +1,6 @@
 import { CellError, hostMountsIn } from "../../base/mod.ts";
 import { imageOfPackage, packageManifest } from "../../package/mod.ts";
 import type { KeptService } from "../../service/agent_api/mod.ts";
-import { whereaboutsOf } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 
 /**
@@ -17,7 +16,7 @@ export async function checkStage(context: Context, sha256: string, before: KeptS
   const taken = (why: string) => new CellError("ALREADY_EXISTS", `deploying ${service}: ${why}`);
   if (before?.stage === stage?.name) return;
   if (stage === undefined) throw taken(`it belongs to a stage. Add --stage ${before!.stage}, or choose another name`);
-  const { deployedOn, filesOn, hasFilesHere } = await whereaboutsOf(agent, service);
+  const { deployedOn, filesOn, hasFilesHere } = await agent.whereabouts(service);
   const isHere = (await agent.status()).services.some(({ name }) => name === service);
   if (before !== null || isHere || deployedOn.length > 0) {
     throw taken(`a service outside of the stage ${stage.name} has this name. Remove it, or choose another stage`);

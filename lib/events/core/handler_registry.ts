@@ -9,7 +9,7 @@ export interface Party {
   readonly sinceMs: number;
   /** Whether the release is a candidate, such as a canary, that has not been promoted and may still be rolled back. */
   readonly isCandidate?: boolean;
-  /** The SHA-256 of the release's package. Missing for a process, and from or through an earlier version of Cell. */
+  /** The SHA-256 of the release's package. Missing for a process. */
   readonly package?: string;
   /** `ServiceEvents` as JSON. */
   readonly events: string;

@@ -44,10 +44,7 @@ export function plainOutcome(result: Outcome["result"]): Outcome {
   return { result, code: "", message: "" };
 }
 
-/**
- * The outcome of a delivery whose instance the agent stopped while the handler ran. A publishing node with an older
- * Cell version treats it as a plain "returned".
- */
+/** The outcome of a delivery whose instance the agent stopped while the handler ran. */
 export const INTERRUPTED: Outcome = { result: "returned", code: "ABORTED", message: "the agent ended the instance" };
 
 /** The cores and the memory of a node. */

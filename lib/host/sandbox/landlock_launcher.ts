@@ -83,8 +83,7 @@ function executeEntered(command: readonly string[]): never {
 }
 
 function mountAsOrdered<Order extends MountOrder>(fd: number): Order {
-  // The order of an agent of Cell 0.2.0 has no mounts.
-  const order: Order = { mounts: [], ...JSON.parse(readFileSync(fd, "utf8")) };
+  const order: Order = JSON.parse(readFileSync(fd, "utf8"));
   closeSync(fd);
   if (order.mounts.length > 0) mountPrivately(order.mounts);
   return order;

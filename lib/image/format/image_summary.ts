@@ -19,7 +19,7 @@ export interface ImageSummary {
   /** Empty if the image names none. */
   stopSignal: string;
   runtime: ImageRuntime;
-  /** The image's own values of the variables that Cell sets. An older agent leaves it out. */
+  /** The image's own values of the variables that Cell sets. */
   portVariables?: { HOST?: string; PORT?: string };
   /** The command of its `HEALTHCHECK`. */
   healthCommand?: string[];

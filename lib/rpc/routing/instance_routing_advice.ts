@@ -9,7 +9,7 @@ export interface InstanceAdvice {
   /** The `[node] weight` from the node.toml of the instance's node. */
   readonly weight?: unknown;
   readonly canary?: Canary | undefined;
-  /** The service's `drain_timeout`, for a gateway that stops. Absent with the default, and up to cfcee229. */
+  /** The service's `drain_timeout`, for a gateway that stops. Absent with the default. */
   readonly drainTimeoutMs?: unknown;
   readonly site?: SiteAdvice | undefined;
 }

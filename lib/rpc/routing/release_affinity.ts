@@ -5,7 +5,7 @@ import type { SiteAdvice } from "./instance_routing_advice.ts";
 export interface NodeRelease {
   /** Names the node and its own number for the release. All clients of one machine agree on it. */
   readonly key: string;
-  /** Undefined for an instance that was not deployed, or that runs Cell 0.2.0 or earlier. */
+  /** Undefined for an instance that was not deployed. */
   readonly site: SiteAdvice | undefined;
 }
 

@@ -35,7 +35,7 @@ export interface ServiceImports {
    * means a TCP dependency declared in `uses`.
    */
   imports: { [service: string]: string[] };
-  /** The species of each service whose recorded types the code was built against. Absent from agents before 0.3.0. */
+  /** The species of each service whose recorded types the code was built against. */
   species?: { [service: string]: string };
   /** The same facts for each release of a kept service that this node has beside the current one. */
   beside?: { imports: { [service: string]: string[] }; species: { [service: string]: string } }[];

@@ -41,7 +41,7 @@ export interface AuthorityApi {
   holders(): Promise<KeyHolder[]>; // @remote @idempotent
   /**
    * Gives a node, named by name or id, its own key for admitting nodes. Throws FAILED_PRECONDITION with
-   * `data.waitsFor`, a list of reasons, while agents or workers are too old to trust several root certificates.
+   * `data.waitsFor`, a list of reasons, while the promotion has to wait.
    */
   promote(node: string, recoveryKey?: Uint8Array): Promise<Promotion>; // @remote @idempotent
   /** Adds a recovery key, which no node stores, by its raw Ed25519 public key. Throws like `promote`. */

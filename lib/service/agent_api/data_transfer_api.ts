@@ -30,7 +30,7 @@ export interface BackupStatus {
 
 /** The ways in which a state of a backup may differ from the data at the requested time. */
 export interface BackupState {
-  /** The time of the state. An agent of Cell 0.3.0 does not tell. */
+  /** The time of the state. */
   time?: Date;
   /** The files that are absent or outdated, with at most 100 paths. Null if the backup does not tell. */
   lacking: { count: number; paths: string[] } | null;

@@ -25,7 +25,7 @@ export interface PublicGateway {
   acmeEmail: string | null;
   /** The absolute path of the ACME authority's root certificate. */
   acmeCa: string | null;
-  /** Absent if the gateway or its agent is too old for `[cell.ports]`. */
+  /** Absent until the gateway has heard of the ports of `[cell.ports]`. */
   tcpPorts?: TcpPortState[];
 }
 

@@ -191,7 +191,7 @@ export interface FleetNode {
   id: string;
   isLive: boolean;
   /**
-   * Whether the cluster can place replicas on the node. If its version is too old to publish its settings, the
+   * Whether the cluster can place replicas on the node. Until its settings have arrived, the
    * following fields are empty.
    */
   canKeep: boolean;
@@ -260,7 +260,7 @@ export interface DrainProgress {
 /** How the outside reaches a node. */
 export interface NodeExposure {
   node: string;
-  /** Whether the node has a public gateway. False for a node that is too old to say so. */
+  /** Whether the node has a public gateway. */
   isPublic: boolean;
   /** A text that is equal for the nodes behind one router; null for a node that is behind none. */
   router: string | null;

@@ -29,7 +29,7 @@ export interface SiteRules {
   redirectFrom: string[];
   redirectTo: string;
   errorPage?: Uint8Array;
-  /** The written `[cell.http]` as JSON, for `httpSettings`. Absent if the agent is too old. */
+  /** The written `[cell.http]` as JSON, for `httpSettings`. */
   settings?: string;
 }
 

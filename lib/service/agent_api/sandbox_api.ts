@@ -26,7 +26,7 @@ export interface InstanceSandbox {
 
 /** The methods of the service `nucleus` that describe sandboxes. */
 export interface SandboxApi {
-  /** The sandbox of each running instance. Roles, and workers that an older version has started, have none. */
+  /** The sandbox of each running instance. Roles have none. */
   sandboxes(): Promise<InstanceSandbox[]>; // @remote @idempotent
   /**
    * Whether a service on the node with this id was installed from a registry or sees only its own files. The store

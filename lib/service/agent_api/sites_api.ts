@@ -38,7 +38,7 @@ export interface Machine {
   interpreters: Interpreter[];
 }
 
-/** The agent's methods about sites. Older gateways poll every second, so the agent answers from memory. */
+/** The agent's methods about sites. The feed of a gateway reads them every second, so the agent answers from memory. */
 export interface SitesApi {
   /**
    * Lists the sites of the whole cluster by name, including sleeping and stopped ones, and those of unreachable nodes.

@@ -18,11 +18,11 @@ export async function findKept(agent: AgentClient, service: string): Promise<Kep
  * was deployed to a single node, with advice on making it a kept service.
  */
 export async function requireKept(agent: AgentClient, service: string): Promise<KeptService> {
-  const { services } = await askFleet(agent);
+  const { services } = await agent.fleet();
   const found = services.find(({ name }) => name === service);
   if (found !== undefined) return found;
   const [status, running] = await Promise.all([agent.status(), agent.services()]);
-  const { absence, deployedOn } = await whereaboutsOf(agent, service);
+  const { absence, deployedOn } = await agent.whereabouts(service);
   const advice = running.includes(service) || absence !== null || deployedOn.length > 0 ||
       status.services.some(({ name }) => name === service)
     ? ` It was deployed by hand; cell deploy FILE --name ${service} --keep COUNT hands it to the cluster.`

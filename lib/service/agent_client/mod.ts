@@ -15,7 +15,7 @@
  * This part loads neither the agent's database nor its supervisor.
  */
 export { isAbsent, runningAgent } from "./agent_status_probe.ts";
-export { assertSupported, REPLACE_ADVICE } from "./agent_versions.ts";
+export { REPLACE_ADVICE } from "./agent_versions.ts";
 export { answerOrWarning } from "./answer_or_warning.ts";
 export {
   ANSWER_MS_MAX,
@@ -32,5 +32,4 @@ export * from "./fleet_queries.ts";
 export { assertNotAway, otherNodesWith, runsOn, sayingWhere, servicesElsewhere } from "./service_elsewhere_hints.ts";
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
-export { isTooOld } from "./older_agents.ts";
 export * from "./service_owners.ts";

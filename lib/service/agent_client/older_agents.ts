@@ -1,11 +1,5 @@
-import { CellError, hasReason, notStartedError } from "../../base/mod.ts";
+import { CellError, notStartedError } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
-
-/** Whether an error says that the agent is of an earlier version, which lacks the method that was called. */
-export function isTooOld(error: unknown): boolean {
-  if (!(error instanceof CellError)) return false;
-  return error.code === "UNIMPLEMENTED" || hasReason(error, "no-method");
-}
 
 /**
  * Whether an agent has refused a call only because the signature has optional properties that it does not know. The call can then be

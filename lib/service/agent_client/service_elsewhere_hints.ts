@@ -1,6 +1,5 @@
 import { amended, CellError, SECOND } from "../../base/mod.ts";
 import { connectToAgent } from "./connect_to_agent.ts";
-import { whereaboutsOf } from "./fleet_queries.ts";
 
 /** The timeout for asking the agent where a service runs. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -16,7 +15,7 @@ export async function otherNodesWith(service: string): Promise<string[]> {
     await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
     const [found, { nodeId }] = await Promise.all([agent.discover(service), agent.cluster()]);
     const running = [...new Set(found.filter((instance) => instance.nodeId !== nodeId).map(({ node }) => node))];
-    return running.length > 0 ? running : (await whereaboutsOf(agent, service)).deployedOn;
+    return running.length > 0 ? running : (await agent.whereabouts(service)).deployedOn;
   } catch (error) {
     if (error instanceof CellError) return [];
     throw error;
@@ -28,7 +27,7 @@ export async function assertNotAway(service: string): Promise<void> {
   let absence: string | null = null;
   try {
     await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-    ({ absence } = await whereaboutsOf(agent, service));
+    ({ absence } = await agent.whereabouts(service));
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
   }

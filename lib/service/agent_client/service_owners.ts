@@ -5,7 +5,6 @@
 import type { PackagedApp } from "../agent_api/mod.ts";
 import { answeringMembers, askNodes } from "./ask_nodes.ts";
 import type { AgentClient } from "./connect_to_agent.ts";
-import { whereaboutsOf } from "./fleet_queries.ts";
 
 /** A deployed service, and its application as APP or APP/STAGE. */
 export interface ServiceOwner extends Pick<PackagedApp, "service" | "app"> {
@@ -38,7 +37,7 @@ export async function packagedApps(agent: AgentClient, services: string[] | unde
   if (services?.length === 0) return [];
   const here = await agent.packagedApps(services);
   const missing = services?.filter((service) => !here.some((one) => one.service === service));
-  const places = missing && await Promise.all(missing.map((service) => whereaboutsOf(agent, service)));
+  const places = missing && await Promise.all(missing.map((service) => agent.whereabouts(service)));
   const nodes = places?.flatMap(({ deployedOn }) => deployedOn);
   if (nodes?.length === 0) return here;
   const others = answeringMembers(await agent.members())

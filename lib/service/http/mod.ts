@@ -11,7 +11,7 @@
  * client reaches at a Unix socket (`private_server.ts`).
  *
  * **The worker checks a site's `allow_from` and password** (`site_guard.ts`), before it looks at host or path. The gateway
- * adds a header of its own for each. A request without that header, as from an older gateway, is refused.
+ * adds a header of its own for each. A request without that header is refused.
  * The gateway has a new visitor's credentials confirmed first, because another release may have no guard.
  *
  * **Rejected alternatives.**

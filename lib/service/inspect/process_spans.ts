@@ -19,7 +19,7 @@ export async function readSpans(cursors: SpanCursors): Promise<ProcessSpans[]> {
   const owners = nameOwners().filter(({ service }) => service !== NUCLEUS);
   let left = SPANS_PER_READING_MAX;
   return await Promise.all(owners.map(async ({ service, instance, socket }) => {
-    // A process that starts, ends or is of an older version has no spans to give.
+    // A process that starts or ends has no spans to give.
     const answer = await ask(socket, lastIds.get(instance)).catch(() => undefined);
     const spans = checkedSpans(answer).slice(0, left);
     left -= spans.length;

@@ -156,7 +156,7 @@ export class ClusterDirectory implements Directory {
       const error = toCellError(thrown);
       // No answer from the agent does not mean that the service does not exist.
       if (ABSENT.has(error.code)) return { endpoints: [], silence: error };
-      // An older agent lacks the method, and answers NOT_FOUND.
+      // An agent that starts or ends has no socket, which gives NOT_FOUND.
       return error.code === "NOT_FOUND" ? { endpoints: [] } : { endpoints: [], error: notStarted(error) };
     }
   }

@@ -14,7 +14,7 @@ export interface ProgramReport {
   readonly maintenanceMs?: number;
   /** The addresses beyond loopback at which the program listens. */
   readonly exposed: readonly string[];
-  /** Whether it became ready without failing a health check with 404 or 500. Earlier versions do not report it. */
+  /** Whether it became ready without failing a health check with 404 or 500. */
   readonly hadCleanStart?: boolean;
   /** Whether peers have reached an image without a declared port. Its successor then has to listen too. */
   readonly servesPeers?: boolean;

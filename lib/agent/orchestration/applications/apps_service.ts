@@ -118,7 +118,6 @@ export class AppsService implements AppsApi {
     return [...kept, ...byHand].flatMap(({ service, package: sha256 }) => {
       const current = packageImports(sha256);
       if (current === undefined) return [];
-      // A kept service's other releases get no rows, because Cell 0.2.0 would refuse a deploy that breaks them.
       const beside = fleet.current(service) === undefined ? [] : stored
         .filter((one) => one.service === service && one.package !== sha256)
         .flatMap((one) => packageImports(one.package) ?? []);

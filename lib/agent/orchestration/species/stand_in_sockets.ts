@@ -72,8 +72,7 @@ export class StandInSockets {
     const wanted = new Map(standIns.map((standIn, index) => [nameAt(index), standIn]));
     for (const [name, placed] of this.#placed) {
       if (!name.startsWith(`${service}@`)) continue;
-      // Recreate a placeholder socket whose lock file is gone. A caller with an older version of Cell mistakes it for a
-      // dead instance, and removes its files.
+      // Recreate a placeholder socket whose lock file is gone. Callers would not find it.
       if (placed.key === JSON.stringify(wanted.get(name)) && existsSync(join(runDirectory(), `${name}.lock`))) continue;
       this.#placed.delete(name);
       await placed.remove();

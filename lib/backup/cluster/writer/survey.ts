@@ -1,6 +1,6 @@
 /** Collects the facts of a state from the agent, and names what the backup lacks. */
 import { join } from "node:path";
-import { nameList, orElse, setBounded, tooOldFor } from "../../../base/mod.ts";
+import { orElse, setBounded } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { home, isServiceName } from "../../../host/home/mod.ts";
 import {
@@ -23,7 +23,6 @@ import { namesIfReadable } from "../../../host/sys/mod.ts";
 
 /** The built-in roles keep no files of the user's. The store has a part of its own. */
 const ROLES: readonly string[] = [STORE, "gateway", "dht"];
-const FIRST_VERSION = ">=0.4.0-0";
 const REMEMBERED_PACKAGES_MAX = 2000;
 
 /** The cluster as the writer sees it. */
@@ -84,7 +83,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     uncovered: [
       ...collector?.store.omissions() ?? [],
       ...awaited,
-      ...ofUser.flatMap((release) => omissionsOf(node, members, release)),
+      ...ofUser.flatMap((release) => omissionsOf(node, release)),
       ...deployedElsewhere(node),
     ],
     releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
@@ -137,21 +136,14 @@ function deployedElsewhere({ fleet }: SurveyedNode): string[] {
 /** Names the files of a service that no backup of the cluster covers. */
 function omissionsOf(
   { fleet, hasData }: SurveyedNode,
-  members: readonly Member[],
   { service, package: sha256 }: Release,
 ): string[] {
   const plan = fleet.plan(service);
   const facts = factsOf(sha256);
   if (facts === undefined) return hasPackage(sha256) ? [`the data of ${service}, whose package is unreadable`] : [];
   const hasFiles = plan ? plan.reports.values().some(({ status }) => status.hasData) : hasData(service);
-  const older = members.filter(({ id, version }) =>
-    plan?.live.includes(id) && !Bun.semver.satisfies(version, FIRST_VERSION)
-  ).map(({ name }) => name);
   return [
     ...facts.backup === "none" && hasFiles ? [`the files of ${service}, which has no [cell.data]`] : [],
-    ...facts.backup === "cluster" && older.length > 0
-      ? [`the data of ${service}, because ${nameList(older)} ${tooOldFor("the cluster's backup")}`]
-      : [],
     ...facts.hostFolders.map((path) => `the host folder ${path} of ${service}`),
   ];
 }
