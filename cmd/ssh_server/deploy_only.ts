@@ -16,7 +16,7 @@ type Subject = string | DeployRequest | SecretHolder;
  */
 // deno-fmt-ignore
 const QUERIES: readonly AgentMethod[] = [
-  "status", "health", "findings",
+  "status", "findings",
   "instances", "cluster", "members", "discover", "services", "speciesSchema", "capacity", "unfitFor", "machine",
   "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",

@@ -192,10 +192,6 @@ export class FakeAgent {
     yield await Promise.resolve({ phase: "settled", up, wanted: up, message: "" });
   }
 
-  health(): unknown {
-    return { healthy: true, problems: [] };
-  }
-
   async storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
     let bytes = 0;
     for await (const chunk of archive) bytes += chunk.length;

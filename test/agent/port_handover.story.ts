@@ -4,6 +4,7 @@ import { rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname } from "node:path";
 import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
+import { healthOf } from "../../lib/service/findings/mod.ts";
 import type { DeployRequest } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { until } from "../harness/mod.ts";
@@ -122,7 +123,7 @@ async function expectOne(version: string): Promise<void> {
   await using nucleus = await connectToAgent();
   const { services } = await nucleus.status();
   expect(services.find(({ name }) => name === "web")).toMatchObject({ state: "up", replicas: 1 });
-  expect(await nucleus.health()).toEqual({ healthy: true, problems: [] });
+  expect(healthOf(await nucleus.findings())).toEqual({ healthy: true, problems: [] });
   expect(await answer()).toBe(version);
 }
 

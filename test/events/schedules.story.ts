@@ -3,7 +3,8 @@ import { expect, test } from "bun:test";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
-import type { Health, ScheduleStatus } from "../../lib/service/agent_api/mod.ts";
+import { healthOf } from "../../lib/service/findings/mod.ts";
+import type { Finding, ScheduleStatus } from "../../lib/service/agent_api/mod.ts";
 import { ClusterNode, shareFolder, TestCluster, until } from "../harness/mod.ts";
 import { loggedRuns, tickSource } from "./schedule_fixture.ts";
 
@@ -74,7 +75,7 @@ test.concurrent("a program that exits with 3 is a dead letter and a problem, unt
   expect((await node.ok(["deploy", "cleanup", "--min", "0"])).stderr).toContain("cleanup.run runs next at");
   const id = await runNow(node, "cleanup");
   await untilResult(node, id, false);
-  const problems = async () => String((await node.ask<Health>("health")).problems);
+  const problems = async () => String(healthOf(await node.ask<Finding[]>("findings")).problems);
   expect(await problems()).toMatch(/cleanup: the run of cleanup\.run .* has failed: .*exited with code 3/);
   await until(
     async () => (await node.ok(["logs", "cleanup"])).stdout.split(`run ${id}`).length > 2,
@@ -107,7 +108,7 @@ test.concurrent("a run from a node without the service fails once, and a drop cl
   expect(await countDead()).toBe(1);
   await ann.ok(["events", "drop", id]);
   await until(
-    async () => !String((await bob.ask<Health>("health")).problems).includes("slow.run"),
+    async () => !String(healthOf(await bob.ask<Finding[]>("findings")).problems).includes("slow.run"),
     "no warning",
     MINUTE,
   );

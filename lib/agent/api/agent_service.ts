@@ -7,7 +7,6 @@ import type {
   DeployRequest,
   Finding,
   FindingsApi,
-  Health,
   Heartbeat,
   InstanceSandbox,
   InstanceStatus,
@@ -58,7 +57,7 @@ import {
 import { askGatewayRequests, machineUsage, NodeFindings } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import { isLent, type StoredService } from "../../state/mod.ts";
-import { healthOf, type KnownFinding } from "../../service/findings/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 
 /**
@@ -136,10 +135,6 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, F
 
   findings(): Promise<Finding[]> {
     return this.#findings.all();
-  }
-
-  async health(): Promise<Health> {
-    return healthOf(await this.findings());
   }
 
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {

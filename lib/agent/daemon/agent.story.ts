@@ -13,6 +13,7 @@ import { RELEASE, SETTINGS } from "../../state/testing/sample_state.ts";
 import type { Agent } from "./agent.ts";
 import { hostAgent } from "./host_agent.ts";
 import { FOLLOWERS_MAX } from "../supervisor/progress_followers.ts";
+import { healthOf } from "../../service/findings/mod.ts";
 
 const SPECIES = "0123456789abcdef";
 
@@ -96,7 +97,10 @@ test("an agent says who it is and what it looks after", async () => {
     { instance: "hello@1", number: 1, release: 1, state: "starting", pid: expect.any(Number), restarts: 0, load: null },
     { instance: "hello@2", number: 2, release: 1, state: "starting", pid: expect.any(Number), restarts: 0, load: null },
   ]);
-  expect(await test.client.health()).toEqual({ healthy: false, problems: ["hello is starting, 0 of 2 up"] });
+  expect(healthOf(await test.client.findings())).toEqual({
+    healthy: false,
+    problems: ["hello is starting, 0 of 2 up"],
+  });
 });
 
 test("a change that cannot be stored is an error and changes nothing that runs", async () => {

@@ -12,6 +12,7 @@ import { connectService } from "../../service/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { hostAgent } from "../daemon/host_agent.ts";
 import { LocalRoles } from "./local_roles.ts";
+import { healthOf } from "../../service/findings/mod.ts";
 
 /** Says what it was given. */
 class Mirror implements Role {
@@ -114,7 +115,7 @@ test("a role whose types have changed with the program is renewed when the agent
     const [release, ...others] = service!.releases;
     return others.length === 0 && release?.species === schema.species && release.role === "active";
   }, () => `the new release to be active:\n${lines.join("\n")}`);
-  expect((await agent.health()).problems).toEqual([]);
+  expect(healthOf(await agent.findings()).problems).toEqual([]);
 });
 
 test("the renewal of a role whose old process ends first has no trial, which failing calls could roll back", async () => {

@@ -190,7 +190,6 @@ export interface Heartbeat {
 /** The agent's methods about the services of this node. */
 export interface AgentApi {
   status(): Promise<NodeStatus>; // @remote @idempotent
-  health(): Promise<Health>; // @remote @idempotent
   /** Every instance, sorted by service and number. */
   instances(): Promise<InstanceStatus[]>; // @remote @idempotent
 
