@@ -70,8 +70,8 @@ async function untilTroubled(page: Response, service: string): Promise<void> {
   for await (const text of page.body!.pipeThrough(new TextDecoderStream())) {
     const lines = (rest + text).split("\n");
     rest = lines.pop()!;
-    const troubles = lines.flatMap((line) => (JSON.parse(line) as LiveLine).overview.troubles);
-    if (troubles.some((trouble) => trouble.service === service)) return;
+    const findings = lines.flatMap((line) => (JSON.parse(line) as LiveLine).overview.findings);
+    if (findings.some((finding) => finding.service === service)) return;
   }
   throw new Error(`the dashboard ended before it told of ${service}`);
 }

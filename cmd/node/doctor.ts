@@ -1,4 +1,4 @@
-import { examineMachine, type FindingStatus } from "../../lib/doctor/mod.ts";
+import { type CheckStatus, examineMachine } from "../../lib/doctor/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
@@ -20,7 +20,7 @@ export function command({ roles }: Program): AnyCommand {
     .option("--json", "print an array of objects")
     .action(async ({ json }) => {
       const style = stdoutStyle();
-      const marks: Record<FindingStatus, string> = {
+      const marks: Record<CheckStatus, string> = {
         ok: style.green("ok  "),
         warn: style.yellow("warn"),
         fail: style.red("FAIL"),

@@ -35,13 +35,13 @@ function consequencesOf(finding: Finding, group: "state" | "kept" | "node"): obj
   const tracker = new NodeReportTracker();
   tracker.onReport({ ...group === "state" ? reportInState(finding.code) : fakeReport([]), findings }, [], 0);
   const sources = { catalog: [], kept, missed: new Set<string>(), rttMs: new Map(), usualP99Micros: () => undefined };
-  const { troubles } = buildOverview({ ...sources, nodes: [tracker.facts(PI, 0)] }, () => true);
+  const { findings: shown } = buildOverview({ ...sources, nodes: [tracker.facts(PI, 0)] }, () => true);
   return {
     isNodeHealthy: nodeReport(findings, kept).healthy,
     isClusterHealthy: cluster.healthy,
     json: cluster.findings.map(({ code }) => code),
-    dashboard: troubles.map(({ code, level }) => `${level} ${code}`),
-    posted: new ProblemFinder().problemsOf(troubles, 0).map(({ level }) => level),
+    dashboard: shown.map(({ code, severity }) => `${severity} ${code}`),
+    posted: new ProblemFinder().problemsOf(shown, 0).map(({ isOutage, severity }) => isOutage ? "outage" : severity),
     metric: findingFamily([finding]).samples,
     blocksUpgrade: blockingFindings([finding], { failing: [], findings: [] }).length > 0,
   };
@@ -57,13 +57,12 @@ function reportInState(code: string): ReturnType<typeof fakeReport> {
 
 function expected(code: string, rule: Partial<FindingRule>): object {
   const { severity, fails, blocksUpgrade = false, isQuiet } = rule;
-  const level = severity === "problem" ? "bad" : "warn";
-  const posted = ["node-failed", "node-silent"].includes(code) ? "outage" : severity === "past" ? "past" : level;
+  const posted = ["node-failed", "node-silent"].includes(code) ? "outage" : severity;
   return {
     isNodeHealthy: fails !== "node",
     isClusterHealthy: fails === undefined,
     json: [code],
-    dashboard: severity === "note" ? [] : [`${level} ${code}`],
+    dashboard: severity === "note" ? [] : [`${severity} ${code}`],
     posted: severity === "note" || isQuiet ? [] : [posted],
     metric: [{ labels: { code, severity, service: "hello" }, value: 1 }],
     blocksUpgrade,

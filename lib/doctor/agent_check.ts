@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SECOND } from "../base/mod.ts";
 import { home, nodeFile, readNodeFile } from "../host/home/mod.ts";
-import { type Check, fail, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
 import { takeSnapshot } from "../service/inspect/mod.ts";
 import { ambiguousAmounts, unreadTomlFiles } from "../host/toml/mod.ts";
 
@@ -29,7 +29,7 @@ export const AGENT: Check = {
 };
 
 /** The finding for a node.toml at `path`. */
-export function examineNodeFile(path: string): Finding {
+export function examineNodeFile(path: string): CheckResult {
   try {
     const settings = readNodeFile(path);
     const unread = unreadTomlFiles(dirname(path), "node.toml");
@@ -44,7 +44,7 @@ export function examineNodeFile(path: string): Finding {
 }
 
 /** The finding for a database at `path`. It is only read. */
-export async function examineState(path: string): Promise<Finding> {
+export async function examineState(path: string): Promise<CheckResult> {
   if (!existsSync(path)) return ok("nothing was deployed yet");
   const advice =
     "bring a backup back with `cell restore FILE`, or move state.db, state.db-wal and state.db-shm away and " +

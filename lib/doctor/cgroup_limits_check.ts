@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type Delegation, delegationOf, type DelegationProblem } from "../host/sandbox/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../host/home/mod.ts";
-import { type Check, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, ok, warn } from "./check.ts";
 import { instanceSandboxes } from "../service/inspect/mod.ts";
 
 /** The facts that decide how resource limits are enforced. */
@@ -35,7 +35,7 @@ const WITHOUT = {
 export const LIMITS: Check = { name: "limits", run: () => examineLimits(limitFacts()) };
 
 /** Returns the finding on resource limits. A missing controller is a warning only if a running service needs it. */
-export function examineLimits(facts: LimitFacts): Finding {
+export function examineLimits(facts: LimitFacts): CheckResult {
   if (facts.platform !== "linux") return ok("none: memory, CPU and processes are limited on Linux only");
   const { controllers } = facts.delegation;
   const missing = (["memory", "cpu", "pids"] as const).filter((controller) => !controllers.includes(controller));

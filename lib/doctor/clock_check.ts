@@ -1,4 +1,4 @@
-import { type Check, fail, ok } from "./finding.ts";
+import { type Check, fail, ok } from "./check.ts";
 
 /**
  * An earlier time means that the clock was never set, since this version of Cell did not exist. Boards without a

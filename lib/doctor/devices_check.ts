@@ -5,7 +5,7 @@ import { stateFile } from "../host/home/mod.ts";
 import { isWithin, resolvedPath } from "../host/sandbox/mod.ts";
 import { textIfReadable } from "../host/sys/mod.ts";
 import { packageManifest, programSettings } from "../package/mod.ts";
-import { type Check, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, ok, warn } from "./check.ts";
 
 /** A device in `read` or `write` of a service's `[cell.capsid]`. */
 interface ListedDevice {
@@ -32,7 +32,7 @@ export const DEVICES: Check = {
   },
 };
 
-function explain({ service, path, rights }: ListedDevice): Finding {
+function explain({ service, path, rights }: ListedDevice): CheckResult {
   const stats = orElse(() => statSync(path), undefined);
   if (stats === undefined) return warn(`${service} lists ${path}, which is absent`, "connect it, or load its driver");
   const user = nameIn("/etc/passwd", process.getuid!());

@@ -1,5 +1,5 @@
 import { answerWithin, SECOND } from "../base/mod.ts";
-import { type Check, fail, type Finding, type SelfCommand, warn } from "./finding.ts";
+import { type Check, type CheckResult, fail, type SelfCommand, warn } from "./check.ts";
 import { CLOCK } from "./clock_check.ts";
 import { DEVICES } from "./devices_check.ts";
 import { DISK, GROWING, HOME, RUN_FOLDER } from "./home_check.ts";
@@ -62,7 +62,7 @@ const CHECK_TIMEOUT_MS = 10 * SECOND;
 export async function* examineMachine(
   further: readonly Check[] = [],
   selfCommand?: SelfCommand,
-): AsyncGenerator<Finding & { name: string }, void, void> {
+): AsyncGenerator<CheckResult & { name: string }, void, void> {
   let hasHome = true;
   for (const check of [...CHECKS, ...further]) {
     const finding = await runCheck(check, hasHome, selfCommand);
@@ -71,8 +71,8 @@ export async function* examineMachine(
   }
 }
 
-async function runCheck(check: Check, hasHome: boolean, selfCommand?: SelfCommand): Promise<Finding> {
-  const late = (): Finding =>
+async function runCheck(check: Check, hasHome: boolean, selfCommand?: SelfCommand): Promise<CheckResult> {
+  const late = (): CheckResult =>
     fail(`no answer within ${CHECK_TIMEOUT_MS / SECOND} s`, "look for a process or a disk that hangs");
   try {
     return await answerWithin(Promise.resolve(check.run(selfCommand)), CHECK_TIMEOUT_MS, late);

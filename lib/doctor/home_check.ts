@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { counted, MIB, succeeds } from "../base/mod.ts";
 import { home, sudoCommand } from "../host/home/mod.ts";
 import { effectiveUserId } from "../host/sys/mod.ts";
-import { type Check, fail, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
 
 /** The minimum free disk space. With less, a cache or a log may no longer fit. */
 const FREE_BYTES_MIN = 100 * MIB;
@@ -31,7 +31,7 @@ export const GROWING: Check = {
 };
 
 /** The finding for a home at `path`. */
-export function examineHome(path: string): Finding {
+export function examineHome(path: string): CheckResult {
   const folder = nearestFolder(path);
   const stat = statSync(folder);
   if (!stat.isDirectory()) return fail(`${folder} is no folder`, "move it away, or set CELL_HOME to a folder");
@@ -44,7 +44,7 @@ export function examineHome(path: string): Finding {
 }
 
 /** The finding for the folder of the sockets at `path`. */
-export function examineRunFolder(path: string): Finding {
+export function examineRunFolder(path: string): CheckResult {
   if (!existsSync(path)) return ok(`${path} (will be created)`);
   const { mode, uid } = statSync(path);
   const shown = (mode & 0o777).toString(8).padStart(4, "0");
@@ -55,7 +55,7 @@ export function examineRunFolder(path: string): Finding {
 }
 
 /** The finding for a folder of another user. It advises `chown` last, because that user's services need the folder. */
-function foreign(path: string, uid: number): Finding {
+function foreign(path: string, uid: number): CheckResult {
   return fail(
     `${path} belongs to user ${uid}`,
     `run as that user (\`${sudoCommand(uid, home(), "doctor")}\`), or set CELL_HOME to a folder of your own; ` +
@@ -64,7 +64,7 @@ function foreign(path: string, uid: number): Finding {
 }
 
 /** The finding for the file system that `folder` is on. */
-export function examineDisk(folder: string): Finding {
+export function examineDisk(folder: string): CheckResult {
   const { bavail, bsize, blocks } = statfsSync(folder);
   if (blocks === 0) return ok(`the file system of ${folder} does not tell how much room it has`);
   const free = bavail * bsize;

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DAY } from "../base/mod.ts";
 import { home } from "../host/home/mod.ts";
-import { type Check, fail, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
 
 /**
  * The minimum remaining validity of the certificate. It is renewed at 30 days, so less means that renewal has failed
@@ -19,7 +19,7 @@ export const KEY_FILES: Check = { name: "key files", run: () => examineKeyFiles(
 export const IDENTITY: Check = { name: "identity", run: () => examineIdentity(join(home(), "keys"), Date.now()) };
 
 /** Returns the finding on the permissions of a key folder. Changes nothing. */
-export function examineKeyFiles(folder: string): Finding {
+export function examineKeyFiles(folder: string): CheckResult {
   if (!existsSync(folder)) return ok("none yet");
   const paths = [folder, ...readdirSync(folder).map((name) => join(folder, name))];
   const open = paths.filter((path) => (modeOf(path) & FORBIDDEN_BITS) !== 0);
@@ -33,7 +33,7 @@ export function examineKeyFiles(folder: string): Finding {
 }
 
 /** The finding for the identity in a folder of keys. */
-export async function examineIdentity(folder: string, nowMs: number): Promise<Finding> {
+export async function examineIdentity(folder: string, nowMs: number): Promise<CheckResult> {
   if (!existsSync(join(folder, "identity.pem"))) return ok("none yet; it is made when it is first needed");
   const { RootStore, loadIdentity, shortId } = await import("../net/identity/mod.ts");
   const stored = loadIdentity(folder);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { toCellError } from "../base/mod.ts";
 import { appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP, systemProgram } from "../host/sandbox/mod.ts";
 import { imageProblem, isBubblewrapConfined, outboundProblem, trialContainerProblem } from "../image/container/mod.ts";
-import { type Check, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, ok, warn } from "./check.ts";
 
 const UNFIT = "this machine cannot run container images";
 const USUAL_REMEDY =
@@ -39,7 +39,7 @@ function appArmorAdvice(): string {
 }
 
 /** The package manager does not update the copy, so it would miss security fixes. */
-function staleCopyFinding(): Finding | undefined {
+function staleCopyFinding(): CheckResult | undefined {
   const { path } = OWN_BUBBLEWRAP;
   const original = Bun.which("bwrap");
   if (original === null || systemProgram("bwrap") !== path) return undefined;

@@ -4,7 +4,7 @@ import { type AgentClient, connectToAgent } from "../service/agent_client/mod.ts
 import { answerWithin, minorityWarning, MINUTE, MS, SECOND } from "../base/mod.ts";
 import { DEFAULT_MULTICAST, ownInterfaces } from "../cluster/gossip/lan_discovery/mod.ts";
 import { nodeFile, readNodeFile } from "../host/home/mod.ts";
-import { type Check, fail, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
 
 /** The timeout for asking the agent. The agent's own check reports an agent that does not answer. */
 const AGENT_MS_MAX = 2 * SECOND;
@@ -52,13 +52,13 @@ export const MULTICAST: Check = {
 export const CLUSTER: Check = { name: "cluster", run: async () => examineMembers((await askCluster())?.members ?? []) };
 
 /** Returns the finding for a network problem or warning that the agent reports; undefined if it reports none. */
-export function examineCondition({ problem, warning }: NetworkCondition): Finding | undefined {
+export function examineCondition({ problem, warning }: NetworkCondition): CheckResult | undefined {
   if (problem !== null) return fail(...halves(problem));
   return warning === null ? undefined : warn(...halves(warning));
 }
 
 /** Returns the finding for the agent's network status. `status` is undefined if no agent answers. */
-export function examineNetwork(status: ClusterStatus | undefined): Finding {
+export function examineNetwork(status: ClusterStatus | undefined): CheckResult {
   if (status === undefined) return ok("the agent does not run or does not answer");
   const { network, addresses, nodePort, gossipPort } = status;
   if (!network) return ok("off; `cell token create` or `cell join TOKEN` turns it on");
@@ -69,7 +69,7 @@ export function examineNetwork(status: ClusterStatus | undefined): Finding {
 }
 
 /** Connects to each address, as another node would. */
-export async function examineAddresses(addresses: readonly string[], port: number): Promise<Finding> {
+export async function examineAddresses(addresses: readonly string[], port: number): Promise<CheckResult> {
   const failures = await Promise.all(addresses.map(async (host) => {
     const why = await connectFailure(host, port);
     return why === undefined ? [] : [`${host}:${port} (${why})`];
@@ -83,7 +83,7 @@ export async function examineAddresses(addresses: readonly string[], port: numbe
 }
 
 /** Returns the multicast finding. `heard` has the interfaces on which a test datagram came back. */
-export function examineMulticast(interfaces: readonly string[], heard: ReadonlySet<string>): Finding {
+export function examineMulticast(interfaces: readonly string[], heard: ReadonlySet<string>): CheckResult {
   const working = interfaces.filter((address) => heard.has(address));
   if (working.length > 0) return ok(`works on ${working.join(", ")}`);
   return warn(
@@ -93,7 +93,7 @@ export function examineMulticast(interfaces: readonly string[], heard: ReadonlyS
 }
 
 /** The finding for the nodes of the cluster. */
-export function examineMembers(members: readonly Member[]): Finding {
+export function examineMembers(members: readonly Member[]): CheckResult {
   const others = members.filter(({ isSelf }) => !isSelf);
   if (others.length === 0) return ok("no other node");
   const missing = others.filter(({ state }) => state === "failed" || state === "suspect");

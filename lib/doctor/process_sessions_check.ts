@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { orElse } from "../base/mod.ts";
 import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
-import { type Check, fail, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
 import { controlGroups, type ProcessEntry, processEntry } from "../host/sys/mod.ts";
 
 /** The recommended minimum process limit: enough for a few dozen instances with several threads each. */
@@ -37,7 +37,7 @@ export const PROCESSES: Check = {
 };
 
 /** Returns the finding on a detached child's session. `entry` is undefined if the kernel does not show it. */
-export function examineSession(pid: number, entry: Pick<ProcessEntry, "group" | "session"> | undefined): Finding {
+export function examineSession(pid: number, entry: Pick<ProcessEntry, "group" | "session"> | undefined): CheckResult {
   const { group, session } = entry ?? { group: pid, session: pid };
   if (group === pid && session === pid) return ok("processes start in a session of their own");
   return fail(
@@ -47,7 +47,7 @@ export function examineSession(pid: number, entry: Pick<ProcessEntry, "group" | 
 }
 
 /** The finding for a process with these /proc/PID/limits in a control group with this pids.max. */
-export function examineProcesses(limits: string, pidsMax: string | undefined): Finding {
+export function examineProcesses(limits: string, pidsMax: string | undefined): CheckResult {
   const [, soft = ""] = /^Max processes\s+(\S+)/m.exec(limits) ?? [];
   const found = `${soft}${pidsMax === undefined ? "" : `, pids.max ${pidsMax}`}`;
   if (!isTooFew(soft) && !isTooFew(pidsMax ?? "max")) return ok(found);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { MIB, orElse } from "../base/mod.ts";
-import { type Check, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, ok, warn } from "./check.ts";
 import { headroomIn, type Memory, tightestMemory } from "../host/sys/mod.ts";
 
 /** The minimum free memory: enough for a service and the type checker together. */
@@ -25,7 +25,7 @@ export const MEMORY: Check = {
 };
 
 /** The finding for the memory that a process can have on a machine that has `machineBytes`. */
-export function examineMemory(memory: Memory, machineBytes: number): Finding {
+export function examineMemory(memory: Memory, machineBytes: number): CheckResult {
   const { bytes, availableBytes, isLimited } = memory;
   const mebibytes = (bytes: number): string => `${Math.floor(bytes / MIB)} MiB`;
   const found = `${mebibytes(availableBytes)} available of ${mebibytes(bytes)}`;
@@ -49,7 +49,7 @@ export const FILE_DESCRIPTORS: Check = {
 };
 
 /** The finding for a process with these /proc/PID/limits. */
-export function examineFileDescriptors(limits: string): Finding {
+export function examineFileDescriptors(limits: string): CheckResult {
   const [, soft = "", hard = ""] = /^Max open files\s+(\S+)\s+(\S+)/m.exec(limits) ?? [];
   const found = `${soft} (hard limit ${hard})`;
   if (soft === "unlimited" || Number(soft) >= FILE_DESCRIPTORS_MIN) return ok(found);

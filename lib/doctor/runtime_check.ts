@@ -2,7 +2,7 @@ import { closeSync, openSync } from "node:fs";
 import { arch, release, type } from "node:os";
 import { effectiveUserId, tryLockExclusive } from "../host/sys/mod.ts";
 import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
-import { type Check, fail, ok, warn } from "./finding.ts";
+import { type Check, fail, ok, warn } from "./check.ts";
 
 /** The first kernel with everything that the runtime uses. */
 const LINUX_MIN = [5, 6] as const;

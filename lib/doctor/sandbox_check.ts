@@ -15,7 +15,7 @@ import {
 } from "../host/sandbox/mod.ts";
 import { isLandlockSwitchedOff, landlockAbi } from "../host/sys/mod.ts";
 import { roleOf } from "../package/mod.ts";
-import { type Check, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, ok, warn } from "./check.ts";
 
 /** The facts that decide which sandbox a machine has. */
 export interface SandboxFacts {
@@ -63,7 +63,7 @@ export const SANDBOX: Check = {
 export const LANDLOCK: Check = { name: "Landlock", run: () => examineLandlock(sandboxFacts()) };
 
 /** Returns the finding on the strongest sandbox that the machine supports. */
-export function examineSandbox(facts: SandboxFacts): Finding {
+export function examineSandbox(facts: SandboxFacts): CheckResult {
   if (facts.platform !== "linux") {
     return warn("none: macOS has no sandbox that Cell can use", "run services that you do not trust on Linux");
   }
@@ -72,7 +72,7 @@ export function examineSandbox(facts: SandboxFacts): Finding {
   return warn([level, facts.problem, facts.deviceGap ?? []].flat().join("; "), bubblewrapAdvice(facts));
 }
 
-function examineBubblewrap({ bwrap, networkProblem, hasSize, deviceGap }: SandboxFacts): Finding {
+function examineBubblewrap({ bwrap, networkProblem, hasSize, deviceGap }: SandboxFacts): CheckResult {
   const size = hasSize ? "" : "; before 0.7 only a control group counts files in /tmp for a memory limit";
   const found = `bubblewrap (${bwrap}) and seccomp${size}`;
   if (networkProblem !== undefined) {
@@ -86,7 +86,7 @@ function examineBubblewrap({ bwrap, networkProblem, hasSize, deviceGap }: Sandbo
  * Returns the finding for Landlock. Missing Landlock features are a warning only if services must use it instead of
  * bubblewrap.
  */
-export function examineLandlock(facts: SandboxFacts): Finding {
+export function examineLandlock(facts: SandboxFacts): CheckResult {
   const { platform, problem, isContainer, landlockAbi } = facts;
   if (platform !== "linux") return ok("only Linux has it");
   const gaps = landlockGaps(landlockAbi);

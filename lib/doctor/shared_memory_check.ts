@@ -5,7 +5,7 @@ import { localSecret, nameOwners, runDirectory } from "../host/home/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "../rpc/routing/mod.ts";
 import { dialLocal, listenLocal } from "../shm/mod.ts";
-import { type Check, fail, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
 
 /** The note that the finding adds for each transport that the environment can select. */
 const CHOSEN: { readonly [choice in TransportChoice]: string } = {
@@ -58,7 +58,7 @@ export const SHARED_MEMORY: Check = {
 };
 
 /** Returns the finding for a test connection that could not switch to shared memory. `why` is the reason. */
-export function examineRefusal(why: string, choice: TransportChoice): Finding {
+export function examineRefusal(why: string, choice: TransportChoice): CheckResult {
   if (choice === "shm") {
     return fail(why, `${TRANSPORT_VARIABLE}=shm lets every connection fail: unset it, or set it to uds`);
   }

@@ -4,7 +4,7 @@ import { CellError } from "../base/mod.ts";
 import { home, NUCLEUS, runDirectory } from "../host/home/mod.ts";
 import { dialUnix, listenUnix } from "../net/mod.ts";
 import { listInstances } from "../service/mod.ts";
-import { type Check, fail, ok, warn } from "./finding.ts";
+import { type Check, fail, ok, warn } from "./check.ts";
 
 /** Whether a process here can call another one through a socket in the home. */
 export const SOCKETS: Check = {

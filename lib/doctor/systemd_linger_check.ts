@@ -3,7 +3,7 @@ import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
 import { NUCLEUS, ownerOf } from "../host/home/mod.ts";
 import { textIfReadable } from "../host/sys/mod.ts";
-import { type Check, type Finding, ok, warn } from "./finding.ts";
+import { type Check, type CheckResult, ok, warn } from "./check.ts";
 
 /** The names of the agent's systemd unit: the current one, then the one that earlier guides used. */
 const UNITS = ["cell-nucleus.service", "cell.service"];
@@ -26,7 +26,9 @@ export interface UserManager {
 export const LINGER: Check = { name: "after logout", run: () => examineLinger(userManager()) };
 
 /** Returns the finding on whether the agent survives a logout. Having no systemd unit is not a fault. */
-export function examineLinger({ user, isRoot, hasSystemd, hasUnit, lingers, isSystemService }: UserManager): Finding {
+export function examineLinger(
+  { user, isRoot, hasSystemd, hasUnit, lingers, isSystemService }: UserManager,
+): CheckResult {
   if (!hasSystemd) return ok("no systemd here: whoever starts the agent decides how long it runs");
   if (isSystemService) return ok("the agent is a service of the machine");
   if (isRoot) return ok("root's processes go on");

@@ -20,8 +20,8 @@
  *     catalog/       the cluster's services for Consul's API, DNS and Prometheus's discovery
  *     poller/        readings of the processes of all nodes, for the next three
  *     metrics/       `/metrics`: this node's processes
- *     dashboard/     the page at `/`: all nodes, and their troubles
- *     notify/        posts those troubles to webhooks; runs in the agent
+ *     dashboard/     the page at `/`: all nodes, and their findings
+ *     notify/        posts those findings to webhooks; runs in the agent
  *     role/          starts the other parts
  *
  * **Every request passes the gate** before a route sees it. The gate gives the route a `Grant`: the services that the

@@ -33,7 +33,7 @@ The [metric](../operating/monitoring.md#metrics)
 | problem | red | is posted, and pauses the heartbeat |
 | warning | yellow | is posted |
 | past | yellow | is posted if it recurs for 3 minutes |
-| note | no trouble | none |
+| note | not shown | none |
 
 A code of a newer node keeps the severity that it has there. It never rolls an [upgrade](../operating/upgrading.md) back.`;
 
@@ -54,7 +54,7 @@ const GROUPS: readonly (readonly [rules: Rules, title: string, text: string])[] 
   [
     PLACEMENT_RULES,
     "Placement and roll-outs",
-    "The dashboard joins those of a service into one trouble. `cell status --all` shows them too.",
+    "The dashboard joins those of a service into one line. `cell status --all` shows them too.",
   ],
   [CLUSTER_RULES, "The cluster", "A command or the dashboard finds these when it asks the nodes."],
   [

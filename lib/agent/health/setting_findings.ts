@@ -123,7 +123,7 @@ async function isForeign(host: string): Promise<boolean> {
   }
 }
 
-/** The finding has no service: an older guard would blame the new binary for a new line that begins with "gateway: ". */
+/** The finding has no service, because the fault is in the settings of the node. */
 function refusal(subject: string, why: string): KnownFinding {
   const shown = why.replace(QUOTED_VALUE, "").replace(/\s*\n\s*/g, " ");
   const text = `with this node.toml ${subject} will fail at its next start: ${shown}`;

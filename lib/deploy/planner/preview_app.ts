@@ -22,6 +22,7 @@ import {
 } from "../model/mod.ts";
 import { refusalOf } from "../packages/mod.ts";
 import { chooseTarget, previewRelease } from "../targets/mod.ts";
+import { type FindingCode, keptFindings, lineOf } from "../../service/findings/mod.ts";
 import type { AppOverview, PlannedService } from "./draft.ts";
 
 /** The number of concurrent previews. An agent accepts only a few package uploads at a time. */
@@ -82,8 +83,8 @@ export function reportOrder(
   const created = namesWith(services, "create");
   context.emit({ kind: "app-ordered", app, order, created, joining, prunes: prune === true });
   for (const name of order.unchanged) {
-    const problems = services.find(({ built }) => built.service === name)?.kept?.problems ?? [];
-    report(context, "service-problem", name, problems.map((problem) => `${name}: ${problem}`));
+    const kept = services.find(({ built }) => built.service === name)?.kept;
+    for (const one of kept ? keptFindings(kept) : []) report(context, one.code as FindingCode, name, lineOf(one));
   }
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { KeptService, MemberState } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { type FakeCalls, fakeReading, withoutBuckets } from "../../service/inspect/testing/fake_reading.ts";
+import { type FakeCalls, fakeReading } from "../../service/inspect/testing/fake_reading.ts";
 import type { NodeReport } from "../poller/mod.ts";
 import { NodeReportTracker } from "../poller/node_report_tracker.ts";
 import { fakeKept, fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
@@ -42,9 +42,9 @@ class Scene {
     );
   }
 
-  troubles(): string[] {
-    return this.overview().troubles.map(({ level, service, nodes, headline, detail }) =>
-      `${level}: ${service ?? "node"} ${headline} [${nodes}] ${detail ?? ""}`.trim()
+  findings(): string[] {
+    return this.overview().findings.map(({ severity, service, nodes, headline = "has a problem", text }) =>
+      `${severity === "problem" ? "bad" : "warn"}: ${service ?? "node"} ${headline} [${nodes}] ${text}`.trim()
     );
   }
 }
@@ -67,65 +67,56 @@ test("a service adds up over its nodes, and its callers become arrows", () => {
   const rates = { callsPerSecond: 120, errorsPerSecond: 0, p50Micros: 15, p99Micros: 4095 };
   expect(overview).toMatchObject({
     total: rates,
-    troubles: [],
+    findings: [],
     services: [{ name: "hello", level: "ok", up: 2, wanted: 2, ...rates, methods: [{ method: "greet", ...rates }] }],
     calls: [{ from: "shop", to: "hello", level: "ok", ...rates }],
   });
 });
 
-test("the calls of Cell's own roles stay out of the total, but their troubles are told", () => {
+test("the calls of Cell's own roles stay out of the total, but their findings are told", () => {
   const scene = new Scene().run(10, { pi: IDLE, vps: busy({ INTERNAL: { 15: 12 } }, "consensus@1") });
   scene.roles.add("consensus");
   expect(scene.overview()).toMatchObject({
     total: { callsPerSecond: 0, errorsPerSecond: 0, p50Micros: null },
     services: [{ name: "consensus", isRole: true }, { name: "hello", isRole: false }],
-    troubles: [{ service: "consensus" }],
+    findings: [{ service: "consensus" }],
   });
 });
 
 test("failing calls name method, code and node within a second, and are told for a while after they end", () => {
   const scene = new Scene().run(10, { pi: WELL, vps: IDLE });
   const failed = () => fakeReport([fakeReading({ INTERNAL: { 15: 10 } }, { caller: "shop" })]);
-  expect(scene.run(1, { pi: WELL, vps: failed }).troubles())
+  expect(scene.run(1, { pi: WELL, vps: failed }).findings())
     .toEqual(["bad: hello fails 2.0% of its calls [vps] greet answers INTERNAL"]);
   const { services: [hello], calls } = scene.overview();
   expect(hello!.instances.map(({ level }) => level)).toEqual(["ok", "bad"]);
   expect(hello!.places.map(({ level }) => level)).toEqual(["ok", "bad"]);
   expect(calls[0]!.level).toBe("bad");
-  expect(scene.run(10, { pi: WELL, vps: failed }).troubles()[0]).toStartWith(
+  expect(scene.run(10, { pi: WELL, vps: failed }).findings()[0]).toStartWith(
     "warn: hello had failed calls in the last 30 s [vps] greet answers INTERNAL",
   );
-  expect(scene.run(25, { pi: WELL, vps: failed }).troubles()).toEqual([]);
+  expect(scene.run(25, { pi: WELL, vps: failed }).findings()).toEqual([]);
 });
 
 test("responses with 5xx are told without the name of a proxy method", () => {
   const failed = () => fakeReport([fakeReading({ UNKNOWN: { 15: 10 } }, { method: "$cell_get" })]);
-  expect(new Scene().run(10, { pi: WELL, vps: IDLE }).run(1, { pi: WELL, vps: failed }).troubles())
+  expect(new Scene().run(10, { pi: WELL, vps: IDLE }).run(1, { pi: WELL, vps: failed }).findings())
     .toEqual(["bad: hello fails 2.0% of its calls [vps] requests are answered with 5xx"]);
 });
 
 test("answers to wrong requests count as errors and raise no alarm", () => {
-  const { troubles, total } = new Scene().run(3, { pi: busy({ NOT_FOUND: { 15: 9 } }), vps: busy({ OK: { 15: 2 } }) })
+  const { findings, total } = new Scene().run(3, { pi: busy({ NOT_FOUND: { 15: 9 } }), vps: busy({ OK: { 15: 2 } }) })
     .overview();
-  expect([troubles, total.errorsPerSecond]).toEqual([[], 9]);
-});
-
-test("the errors of a worker of 5e40779 are faults, and its heartbeat gives the percentiles", () => {
-  const load = { p50Micros: 9, p99Micros: 99 } as never;
-  const old = (second: number) =>
-    fakeReport(busy({ ABORTED: { 15: 5 } })(second).readings.map(withoutBuckets), { load });
-  const scene = new Scene().run(3, { pi: IDLE, vps: old });
-  expect(scene.troubles()).toEqual(["bad: hello fails 100% of its calls [vps]"]);
-  expect(scene.overview().services[0]).toMatchObject({ callsPerSecond: 5, p50Micros: 9, p99Micros: 99 });
+  expect([findings, total.errorsPerSecond]).toEqual([[], 9]);
 });
 
 test("a service is slow against its own past only", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: busy({ OK: { 524_287: 10 } }) });
-  expect(scene.troubles()).toEqual([]);
+  expect(scene.findings()).toEqual([]);
   scene.usualP99Micros = 300_000;
-  expect(scene.troubles()).toEqual([]);
+  expect(scene.findings()).toEqual([]);
   scene.usualP99Micros = 2000;
-  expect(scene.troubles()).toEqual(["warn: hello is slow [vps] p99 is 524 ms, usually 2.0 ms"]);
+  expect(scene.findings()).toEqual(["warn: hello is slow [vps] p99 is 524 ms, usually 2.0 ms"]);
 });
 
 test("an instance that crashes is told with its error, and one that came back for a minute", () => {
@@ -138,63 +129,63 @@ test("an instance that crashes is told with its error, and one that came back fo
     readings: [],
   });
   const scene = new Scene().run(2, { pi: IDLE, vps: IDLE }).run(1, { pi: IDLE, vps: looping });
-  expect(scene.troubles()).toEqual(["bad: hello crashes again and again [vps] hello@1: exited: no key"]);
+  expect(scene.findings()).toEqual(["bad: hello crashes again and again [vps] hello@1: exited: no key"]);
   const back = () => fakeReport([fakeReading({})], { restarts: 3 });
-  expect(scene.run(5, { pi: IDLE, vps: back }).troubles()).toEqual([
+  expect(scene.run(5, { pi: IDLE, vps: back }).findings()).toEqual([
     "warn: hello had to be started again [vps] hello@1 5 s ago",
   ]);
-  expect(scene.run(60, { pi: IDLE, vps: back }).troubles()).toEqual([]);
+  expect(scene.run(60, { pi: IDLE, vps: back }).findings()).toEqual([]);
 });
 
 test("a process may miss one poll; one that misses three hangs", () => {
   const hung = () => fakeReport([{ ...fakeReading({}), counters: null }]);
   const scene = new Scene().run(2, { pi: IDLE, vps: hung });
-  expect(scene.troubles()).toEqual([]);
-  expect(scene.run(1, { pi: IDLE, vps: hung }).troubles()).toEqual(["warn: hello does not answer [vps] hello@1"]);
+  expect(scene.findings()).toEqual([]);
+  expect(scene.run(1, { pi: IDLE, vps: hung }).findings()).toEqual(["warn: hello does not answer [vps] hello@1"]);
 });
 
-test("a node that goes is silent first, then failed with the services that it ran, and no trouble once it has left", () => {
+test("a node that goes is silent first, then failed with the services that it ran, and no finding once it has left", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: busy({ OK: { 15: 7 } }, "mail@1") }).run(3, { pi: WELL });
-  expect(scene.troubles()).toEqual(["warn: node does not answer [vps]"]);
+  expect(scene.findings()).toEqual(["warn: node does not answer [vps]"]);
   expect(scene.overview().services[1]).toMatchObject({ name: "mail", level: "warn", up: 0, callsPerSecond: 0 });
   scene.vpsState = "failed";
-  expect(scene.troubles()).toEqual([
+  expect(scene.findings()).toEqual([
     "bad: node has failed [vps] It is not reachable from here. No sign of life for 12 s. It ran mail.",
     "bad: mail has lost all its instances [vps]",
   ]);
   scene.vpsState = "left";
-  expect(scene.overview()).toMatchObject({ troubles: [], services: [{ name: "hello" }] });
+  expect(scene.overview()).toMatchObject({ findings: [], services: [{ name: "hello" }] });
 });
 
-test("a node that is not managed from here is no trouble, and a full disk is one", () => {
+test("a node that is not managed from here is no finding, and a full disk is one", () => {
   const scene = new Scene().run(3, {
     pi: (second) => ({ ...WELL(second), findings: [{ code: "disk-full", text: "the disk of /x is full" }] }),
   });
   scene.surveys.vps.onError(new CellError("PERMISSION_DENIED", "no"));
-  expect(scene.troubles()).toEqual(["bad: node has a problem [pi] the disk of /x is full"]);
+  expect(scene.findings()).toEqual(["bad: node has a problem [pi] the disk of /x is full"]);
   expect(scene.overview().nodes[1]).toMatchObject({ level: "ok", note: expect.stringContaining("not managed") });
 });
 
-test("a roll-out for which no node fits is a trouble", () => {
+test("a roll-out for which no node fits is a finding", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: WELL });
   scene.kept = [{
     ...fakeKept({}, [{ code: "no-node-fits", text: "no node fits: pi has no python3" }]),
     isRollingOut: true,
   }];
-  expect(scene.troubles()).toEqual(["bad: hello misses 2 of 2 replicas [] no node fits: pi has no python3"]);
+  expect(scene.findings()).toEqual(["bad: hello misses 2 of 2 replicas [] no node fits: pi has no python3"]);
 });
 
-test("a long migration or move is no trouble while all replicas answer", () => {
+test("a long migration or move is no finding while all replicas answer", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: WELL });
   const starting = fakeKept({ pi: "up", vps: "starting" }, [{
     code: "replica-starting",
     text: "vps is starting: before_release runs",
   }]);
   scene.kept = [{ ...starting, up: 2 }];
-  expect(scene.troubles()).toEqual([]);
+  expect(scene.findings()).toEqual([]);
   scene.kept = [starting];
-  expect(scene.troubles()).toEqual(["bad: hello misses 1 of 2 replicas [] vps is starting: before_release runs"]);
-  expect(scene.overview().troubles).toMatchObject([{ isStarting: true }]);
+  expect(scene.findings()).toEqual(["bad: hello misses 1 of 2 replicas [] vps is starting: before_release runs"]);
+  expect(scene.overview().findings).toMatchObject([{ isStarting: true }]);
 });
 
 test("a kept service misses the replicas of a failed node until they are replaced", () => {
@@ -203,7 +194,7 @@ test("a kept service misses the replicas of a failed node until they are replace
   scene.kept = [
     fakeKept({ pi: "up", vps: "missing" }, [{ code: "replica-missing", text: "vps is missing, replaced in 12 s" }]),
   ];
-  expect(scene.troubles()[1]).toBe("bad: hello misses 1 of 2 replicas [vps] vps is missing, replaced in 12 s");
+  expect(scene.findings()[1]).toBe("bad: hello misses 1 of 2 replicas [vps] vps is missing, replaced in 12 s");
   expect(scene.overview().services[0]).toMatchObject({ level: "bad", up: 1, wanted: 2, keep: "2" });
   scene.kept = [{
     ...fakeKept({ pi: "up" }, [{ code: "rolling-out", text: "release 1 rolls out" }]),
@@ -224,7 +215,7 @@ test("the warnings of a kept service are shown, and dead letters belong to their
   ];
   const scene = new Scene().run(3, { pi: WELL, vps: (second) => ({ ...WELL(second), findings }) });
   scene.kept = [fakeKept({ pi: "up", vps: "up" }, [])];
-  expect(scene.troubles()).toEqual([
+  expect(scene.findings()).toEqual([
     "warn: hello has a problem [vps] its run has failed",
     "warn: mail has a problem [vps] mail.send has dead letters: 2 on this node",
   ]);
@@ -237,7 +228,7 @@ test("a follower's note is a warning of its service, and writes that fail are a 
     pi: (second) => ({ ...WELL(second), findings: [{ code: "writes-failing", service: "hello", text: outage }] }),
     vps: (second) => ({ ...WELL(second), findings: [{ code: "files-set-aside", service: "notes", text: note }] }),
   });
-  expect(scene.troubles()).toEqual([
+  expect(scene.findings()).toEqual([
     `bad: hello has a problem [pi] ${outage}`,
     `warn: notes has a problem [vps] ${note}`,
   ]);
@@ -258,16 +249,16 @@ test("a viewer learns nothing of the services that the token is not for", () => 
   }
 });
 
-test("a stopped service is a trouble when requests miss it, and so is one that refuses nearly all calls", () => {
+test("a stopped service is a finding when requests miss it, and so is one that refuses nearly all calls", () => {
   const { services } = IDLE(0);
   const stopped = () => ({ ...fakeReport([]), services: [{ ...services[0]!, state: "stopped" as const }] });
   const scene = new Scene().run(2, { pi: stopped, vps: () => fakeReport([]) });
-  expect(scene.troubles()).toEqual([]);
+  expect(scene.findings()).toEqual([]);
   scene.missed.add("hello");
-  expect(scene.troubles()).toEqual([
+  expect(scene.findings()).toEqual([
     "bad: hello is stopped, and requests need it [pi] cell restart hello starts it again",
   ]);
-  expect(scene.run(10, { pi: busy({ FAILED_PRECONDITION: { 15: 5 } }), vps: () => fakeReport([]) }).troubles())
+  expect(scene.run(10, { pi: busy({ FAILED_PRECONDITION: { 15: 5 } }), vps: () => fakeReport([]) }).findings())
     .toEqual(["warn: hello refuses nearly all calls [pi] greet answers FAILED_PRECONDITION"]);
 });
 

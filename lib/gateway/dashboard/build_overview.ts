@@ -3,11 +3,11 @@ import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Work } from "../../service/inspect/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
 import { callRows, methodRows, ratesOf } from "./call_rows.ts";
-import { callTroubles, type InstanceWork } from "./call_troubles.ts";
-import { instanceTroubles, keptTroubles, nodeTroubles, stopTroubles } from "./find_troubles.ts";
+import { callFindings, type InstanceWork } from "./call_findings.ts";
 import { instanceRows, type Place, type PlacedInstance, placesOf } from "./instance_rows.ts";
-import type { NodeRow, Overview, Rates, ServiceRow, Trouble } from "./overview_types.ts";
+import type { ClusterFinding, NodeRow, Overview, ServiceRow } from "./overview_types.ts";
 import type { Level } from "./level.ts";
+import { instanceFindings, nodeFindings, placementFindings, stopFindings } from "./state_findings.ts";
 
 /** The sources of an overview. */
 export interface OverviewSources {
@@ -51,19 +51,19 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
 
   const ofStates = [
-    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places))
-      .filter(({ service }) => service === null || maySee(service)),
-    ...[...kept.values()].flatMap(keptTroubles),
+    ...perNode.flatMap(({ facts, places }) => nodeFindings(facts, places))
+      .filter(({ service }) => service === undefined || maySee(service)),
+    ...[...kept.values()].flatMap(placementFindings),
     ...names.filter((name) => sources.missed.has(name))
-      .flatMap((name) => stopTroubles(name, places.get(name) ?? [], kept.get(name))),
-    ...names.flatMap((name) => instanceTroubles(name, rows.get(name) ?? [], places.get(name) ?? [], nodes)),
+      .flatMap((name) => stopFindings(name, places.get(name) ?? [], kept.get(name))),
+    ...names.flatMap((name) => instanceFindings(name, rows.get(name) ?? [], places.get(name) ?? [], nodes)),
   ];
-  const troubles = [
-    ...ofStates.filter((trouble) => !isExplained(trouble, ofStates)),
+  const findings = [
+    ...ofStates.filter((finding) => !isExplained(finding, ofStates)),
     ...names.flatMap((name) =>
-      callTroubles(name, { now: now.get(name) ?? [], lately: lately.get(name) ?? [] }, sources.usualP99Micros(name))
+      callFindings(name, { now: now.get(name) ?? [], lately: lately.get(name) ?? [] }, sources.usualP99Micros(name))
     ),
-  ].sort((a, b) => Number(b.level === "bad") - Number(a.level === "bad"));
+  ].sort((a, b) => Number(b.severity === "problem") - Number(a.severity === "problem"));
 
   const services = names.map((name) =>
     serviceRow(name, {
@@ -72,23 +72,23 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
       work: now.get(name)?.flatMap(({ work }) => work) ?? [],
       kept: kept.get(name),
       isRole: roles.has(name),
-      troubles: troubles.filter(({ service }) => service === name),
+      findings: findings.filter(({ service }) => service === name),
     })
   );
   const levels = new Map(services.map(({ name, level }) => [name, level]));
   return {
     total: ratesOf(allWork.filter(({ service }) => !roles.has(service))),
-    troubles,
-    nodes: perNode.map(({ facts, rows }) => nodeRow(facts, rows, troubles, sources.rttMs.get(facts.member.id))),
+    findings,
+    nodes: perNode.map(({ facts, rows }) => nodeRow(facts, rows, findings, sources.rttMs.get(facts.member.id))),
     services,
     calls: callRows(nodes.flatMap(({ calls }) => calls), allWork, levels, maySee),
   };
 }
 
 /** Whether visitors fail for a cause that another problem of the service names. */
-function isExplained({ code, service }: Trouble, troubles: readonly Trouble[]): boolean {
+function isExplained({ code, service }: ClusterFinding, findings: readonly ClusterFinding[]): boolean {
   return code === "site-failing" &&
-    troubles.some((other) => other.service === service && other.level === "bad" && other.code !== code);
+    findings.some((other) => other.service === service && other.severity === "problem" && other.code !== code);
 }
 
 interface ServiceParts {
@@ -97,10 +97,10 @@ interface ServiceParts {
   readonly work: readonly Work[];
   readonly kept: KeptService | undefined;
   readonly isRole: boolean;
-  readonly troubles: readonly Trouble[];
+  readonly findings: readonly ClusterFinding[];
 }
 
-function serviceRow(name: string, { rows, places: reported, work, kept, isRole, troubles }: ServiceParts): ServiceRow {
+function serviceRow(name: string, { rows, places: reported, work, kept, isRole, findings }: ServiceParts): ServiceRow {
   const places = [...reported, ...emptyPlaces(kept, reported)];
   const sum = (key: "up" | "wanted") => places.reduce((total, place) => total + place[key], 0);
   const up = sum("up");
@@ -109,7 +109,7 @@ function serviceRow(name: string, { rows, places: reported, work, kept, isRole, 
   return {
     name,
     isRole,
-    level: worst(isLacking ? "warn" : up > 0 ? "ok" : "off", troubles),
+    level: worst(isLacking ? "warn" : up > 0 ? "ok" : "off", findings),
     up,
     wanted,
     keep: kept === undefined ? null : String(kept.keep),
@@ -118,15 +118,15 @@ function serviceRow(name: string, { rows, places: reported, work, kept, isRole, 
       ...kept?.notes ?? [],
       ...kept?.holders.flatMap(({ near }) => near ?? []) ?? [],
     ],
-    ...withOlderPercentiles(ratesOf(work), rows),
+    ...ratesOf(work),
     places: places.map(({ service: _, reason: __, ...place }) => ({
       ...place,
-      level: worst(place.level, troubles.filter(({ nodes }) => nodes.includes(place.node))),
+      level: worst(place.level, findings.filter(({ nodes }) => nodes.includes(place.node))),
       near: kept?.holders.find(({ node }) => node === place.node)?.near,
     })),
     instances: rows.map(({ service: _, ...row }) => ({
       ...row,
-      level: worst(row.level, troubles.filter(({ instances }) => instances.includes(`${row.node} ${row.instance}`))),
+      level: worst(row.level, findings.filter(({ instances }) => instances.includes(`${row.node} ${row.instance}`))),
     })),
     methods: methodRows(work),
   };
@@ -145,22 +145,13 @@ function emptyPlaces(kept: KeptService | undefined, reported: readonly Place[]):
   ));
 }
 
-/** Fills in missing percentiles with the highest of the instances, for old workers that report no histogram. */
-function withOlderPercentiles(rates: Rates, rows: readonly PlacedInstance[]): Rates {
-  const highest = (key: "p50Micros" | "p99Micros") => {
-    const told = rows.flatMap((row) => row[key] ?? []);
-    return rates[key] ?? (told.length === 0 ? null : Math.max(...told));
-  };
-  return { ...rates, p50Micros: highest("p50Micros"), p99Micros: highest("p99Micros") };
-}
-
 function nodeRow(
   { member: { name, region, zone, state, version, isSelf }, error }: NodeFacts,
   rows: readonly PlacedInstance[],
-  troubles: readonly Trouble[],
+  findings: readonly ClusterFinding[],
   rttMs: number | undefined,
 ): NodeRow {
-  const own = troubles.filter(({ service, nodes }) => service === null && nodes.includes(name));
+  const own = findings.filter(({ service, nodes }) => service === undefined && nodes.includes(name));
   return {
     name,
     region,
@@ -176,9 +167,9 @@ function nodeRow(
   };
 }
 
-function worst(level: Level, troubles: readonly Trouble[]): Level {
-  if (level === "bad" || troubles.some((trouble) => trouble.level === "bad")) return "bad";
-  return troubles.length > 0 ? "warn" : level;
+function worst(level: Level, findings: readonly ClusterFinding[]): Level {
+  if (level === "bad" || findings.some((finding) => finding.severity === "problem")) return "bad";
+  return findings.length > 0 ? "warn" : level;
 }
 
 function byService<T extends { readonly service: string }>(items: readonly T[]): Map<string, T[]> {

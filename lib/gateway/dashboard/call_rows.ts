@@ -1,7 +1,7 @@
 import { figuresOf, HistogramSum, type Work } from "../../service/inspect/mod.ts";
 import type { Durations } from "../../net/wire/mod.ts";
 import type { Call } from "../poller/mod.ts";
-import { FAULT_SHARE_WARN } from "./call_troubles.ts";
+import { FAULT_SHARE_WARN } from "./call_findings.ts";
 import type { CallRow, MethodRow, Rates } from "./overview_types.ts";
 import type { Level } from "./level.ts";
 

@@ -85,15 +85,11 @@ function reportedRows(facts: NodeFacts, { readings, instances, findings }: NodeR
     const told = status?.state ?? "up";
     const state = told === "up" && facts.silentInstances.has(instance) ? "silent" : told;
     const { cpuShare, ...rates } = figuresOf(work.get(instance) ?? []);
-    // A worker of commit 5e40779 reports no latency histogram, so use the percentiles since its start from its
-    // heartbeat.
-    const load = reading?.counters?.totals === null && rates.callsPerSecond > 0 ? status?.load : undefined;
     // Prefer the reason in the node's finding, which also includes the error from the instance's log.
     const found = findings.find(({ code, subject }) => code === `instance-${told}` && subject === instance);
     return {
       ...unmeasured((status ?? reading)!.service, instance, facts.member.name, state),
       ...rates,
-      ...(load != null && { p50Micros: load.p50Micros, p99Micros: load.p99Micros }),
       reason: found?.reason ?? status?.reason ?? null,
       release: status?.release ?? null,
       uptimeMs: reading?.counters?.uptimeMs ?? status?.uptimeMs ?? null,

@@ -2,8 +2,8 @@
  * The dashboard at `/`. It should show within five seconds that something is wrong, and where.
  *
  * **The gateway evaluates, and the page only draws.** Every second the gateway turns the nodes' reports into an
- * `Overview` (`build_overview.ts`) with a list of troubles (`find_troubles.ts`). Both are pure functions. The page puts
- * the troubles first, and marks their service and node in every chart.
+ * `Overview` (`build_overview.ts`) with a list of findings (`state_findings.ts`). Both are pure functions. The page puts
+ * the findings first, and marks their service and node in every chart.
  *
  * **The user's sites, data, machines and history come next**, as an `Inventory` (`build_inventory.ts`). It changes
  * slowly, so `inventory_collector.ts` asks for it every few seconds, once for all open pages, over the poller's
@@ -28,4 +28,4 @@ export { serveDashboard } from "./serve_dashboard.ts";
 export { serveForms } from "./serve_forms.ts";
 export { serveTraces } from "./serve_traces.ts";
 export { buildOverview } from "./build_overview.ts";
-export type { Trouble } from "./overview_types.ts";
+export type { ClusterFinding } from "./overview_types.ts";

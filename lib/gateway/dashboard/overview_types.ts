@@ -2,6 +2,7 @@
  * The types of the JSON lines that the gateway sends to the page. This file imports no code, because the page is
  * checked without Bun's types.
  */
+import type { Finding } from "../../service/agent_api/findings_api.ts";
 import type { Inventory } from "./inventory_types.ts";
 import type { Level } from "./level.ts";
 
@@ -13,27 +14,18 @@ export interface Rates {
   p99Micros: number | null;
 }
 
-/** A problem that the dashboard shows, and its location. */
-export interface Trouble {
-  /** Its row in the table of findings. */
-  code: string;
-  level: "warn" | "bad";
-  /** The affected service; null for a trouble of a whole node. */
-  service: string | null;
+/** A finding with its place in the cluster. One without a service concerns a whole node. */
+export interface ClusterFinding extends Finding {
+  severity: string;
   /** The names of the affected nodes; may be empty. */
   nodes: string[];
   /** The instances that it is about, as "NODE INSTANCE". */
   instances: string[];
-  /** The text that follows the name of the service or node, such as "crashes again and again". */
-  headline: string;
-  detail: string | null;
-  /** Set if a node has reported it as a finding, whose text is `detail`. The other troubles describe states. */
-  isReported?: true;
-  /** See `Finding`. */
-  subject?: string | undefined;
-  causedBy?: string[] | undefined;
-  /** How many replicas are missing. */
-  missing?: number;
+  /**
+   * The state of the service or node, such as "crashes again and again", to which `text` may add details. Absent if a
+   * node has reported the finding as a sentence.
+   */
+  headline?: string;
   /** Set if the service has replicas, and all the missing ones are starting. */
   isStarting?: true;
 }
@@ -106,7 +98,7 @@ export interface NodeRow {
   /** The total CPU use of the instances that are shown. */
   cpuShare: number;
   memoryBytes: number;
-  /** Why the node has no metrics, unless `Overview.troubles` already reports the cause. */
+  /** Why the node has no metrics, unless `Overview.findings` already reports the cause. */
   note: string | null;
 }
 
@@ -118,11 +110,11 @@ export interface CallRow extends Rates {
   level: Level;
 }
 
-/** The cluster at one moment. Lists are sorted by name, and troubles by severity. */
+/** The cluster at one moment. Lists are sorted by name, and findings by severity. */
 export interface Overview {
   /** The calls of the user's services. */
   total: Rates;
-  troubles: Trouble[];
+  findings: ClusterFinding[];
   nodes: NodeRow[];
   services: ServiceRow[];
   calls: CallRow[];

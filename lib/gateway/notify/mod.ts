@@ -11,6 +11,6 @@
  * **Turned down.**
  * - A lease in the store: the message matters most when the store has no majority.
  * - A queue of messages: boards that were cut off would report afterwards that the rest of the cluster has failed.
- * - The secrets of a kept service: they need a package and a release, and older nodes would list and run that service.
+ * - The secrets of a service: they need a package and a release.
  */
 export { NotifyNode, type NotifyPeer } from "./notify_node.ts";

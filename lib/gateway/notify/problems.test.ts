@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import { fakeReading } from "../../service/inspect/testing/fake_reading.ts";
-import { buildOverview, type Trouble } from "../dashboard/mod.ts";
+import { buildOverview, type ClusterFinding } from "../dashboard/mod.ts";
 import { type NodeReport, NodeReportTracker } from "../poller/mod.ts";
 import { fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
 import type { MemberState } from "../../service/agent_api/mod.ts";
@@ -10,8 +10,8 @@ import { ProblemFinder, PROBLEMS_MAX } from "./problems.ts";
 
 const WELL = fakeReport([fakeReading({}, { instance: "shop@1" })]);
 
-/** The dashboard's troubles after these reports of the node pi. */
-function troublesAfter(state: MemberState, ...reports: NodeReport[]): Trouble[] {
+/** The dashboard's findings after these reports of the node pi. */
+function findingsAfter(state: MemberState, ...reports: NodeReport[]): ClusterFinding[] {
   const tracker = new NodeReportTracker();
   for (const report of reports) tracker.onReport(report, [], 0);
   const nodes = [tracker.facts(fakeMember("pi", state), 0)];
@@ -23,43 +23,43 @@ function troublesAfter(state: MemberState, ...reports: NodeReport[]): Trouble[] 
     rttMs: new Map(),
     usualP99Micros: () => undefined,
   };
-  return buildOverview(sources, () => true).troubles;
+  return buildOverview(sources, () => true).findings;
 }
 
-function problemsOf(troubles: readonly Trouble[]) {
-  return new ProblemFinder().problemsOf(troubles, 0);
+function problemsOf(findings: readonly ClusterFinding[]) {
+  return new ProblemFinder().problemsOf(findings, 0);
 }
 
-function trouble(service: string, code: FindingCode, rest: Partial<Trouble> = {}): Trouble {
-  return { code, level: "bad", service, nodes: [], instances: [], headline: code, detail: null, ...rest };
+function finding(service: string, code: FindingCode, rest: Partial<ClusterFinding> = {}): ClusterFinding {
+  return { code, severity: "problem", service, nodes: [], instances: [], headline: code, text: "", ...rest };
 }
 
-function reported(...findings: KnownFinding[]): Trouble[] {
-  return troublesAfter("alive", { ...WELL, findings });
+function reported(...findings: KnownFinding[]): ClusterFinding[] {
+  return findingsAfter("alive", { ...WELL, findings });
 }
 
-test("a starting replica does not delay another trouble of its service", () => {
-  const starting = trouble("web", "service-short", { isStarting: true });
+test("a starting replica does not delay another finding of its service", () => {
+  const starting = finding("web", "service-short", { isStarting: true });
   expect(problemsOf([starting])[0]!.isStarting).toBe(true);
-  expect(problemsOf([starting, trouble("web", "calls-failing")])[0]!.isStarting).toBeUndefined();
+  expect(problemsOf([starting, finding("web", "calls-failing")])[0]!.isStarting).toBeUndefined();
 });
 
 test("what follows from an outage is a detail of it, and a crash elsewhere is not", () => {
   const [outage, ...others] = problemsOf([
-    ...troublesAfter("failed", WELL),
-    trouble("web", "service-short", { missing: 1 }),
-    trouble("orders", "files-awaited", { level: "warn", causedBy: ["pi"] }),
-    trouble("web", "service-down", { nodes: ["vps"], instances: ["vps web@1"], detail: "pi is not defined" }),
+    ...findingsAfter("failed", WELL),
+    finding("web", "service-short", { missing: 1 }),
+    finding("orders", "files-awaited", { severity: "warning", causedBy: ["pi"] }),
+    finding("web", "service-down", { nodes: ["vps"], instances: ["vps web@1"], text: "pi is not defined" }),
   ]);
   expect(outage).toMatchObject({
     key: "node pi",
-    level: "outage",
+    isOutage: true,
     title: "node pi has failed",
     hides: ["web", "orders"],
   });
   expect(outage!.details.slice(1).map((line) => line.split(" ")[0])).toEqual(["shop", "web", "orders"]);
   expect(others.map(({ title }) => title)).toEqual(["web service-down (vps)"]);
-  expect(problemsOf(troublesAfter("suspect", WELL))).toMatchObject([{ key: "node pi", level: "outage" }]);
+  expect(problemsOf(findingsAfter("suspect", WELL))).toMatchObject([{ key: "node pi", isOutage: true }]);
 });
 
 test("a finding stays the same problem when its text changes", () => {
@@ -90,26 +90,26 @@ test("a title names its service once", () => {
 });
 
 test("a word that is also a failed node's name makes no finding an effect of that outage", () => {
-  const outage = { ...troublesAfter("failed")[0]!, nodes: ["backup"] };
+  const outage = { ...findingsAfter("failed")[0]!, nodes: ["backup"] };
   const failing = reported({ code: "backup-failing", service: "shop", text: "its backup in /x fails" });
   expect(problemsOf([outage, ...failing]).map(({ key }) => key)).toEqual(["node backup", "shop backup-failing"]);
 });
 
 test("a backup that is down is posted, as the same problem as one that fails", () => {
   const down = reported({ code: "backup-down", service: "shop", text: "its backup in /x fails" });
-  expect(problemsOf(down).map(({ key, level }) => [key, level])).toEqual([["shop backup-failing", "warn"]]);
+  expect(problemsOf(down).map(({ key, severity }) => [key, severity])).toEqual([["shop backup-failing", "warning"]]);
 });
 
 test("a copy that no node can take over is a detail of the outage", () => {
-  const copies = trouble("orders", "copies-missing", { level: "warn", nodes: ["vps"], causedBy: [ANY_NODE] });
-  expect(problemsOf([...troublesAfter("failed", WELL), copies])).toMatchObject([{ key: "node pi" }]);
+  const copies = finding("orders", "copies-missing", { severity: "warning", nodes: ["vps"], causedBy: [ANY_NODE] });
+  expect(problemsOf([...findingsAfter("failed", WELL), copies])).toMatchObject([{ key: "node pi" }]);
 });
 
 test("during an outage, only many failed calls of a user's service are a problem of their own", () => {
-  const failing = (service: string, level: Trouble["level"]): Trouble =>
-    trouble(service, "calls-failing", { level, nodes: ["vps"], instances: [`vps ${service}@1`] });
-  const troubles = [failing("consensus", "bad"), failing("web", "warn"), failing("orders", "bad")];
-  expect(problemsOf([...troublesAfter("failed", WELL), ...troubles]).map(({ key }) => key)).toEqual([
+  const failing = (service: string, severity: string): ClusterFinding =>
+    finding(service, "calls-failing", { severity, nodes: ["vps"], instances: [`vps ${service}@1`] });
+  const findings = [failing("consensus", "problem"), failing("web", "warning"), failing("orders", "problem")];
+  expect(problemsOf([...findingsAfter("failed", WELL), ...findings]).map(({ key }) => key)).toEqual([
     "node pi",
     "orders",
   ]);
@@ -125,9 +125,9 @@ test.each([
     const finder = new ProblemFinder();
     const polls = Array.from({ length: 15 }, (_, minute) =>
       finder.problemsOf([
-        ...troublesAfter("failed", WELL),
-        ...minute < majorityAt ? [trouble("consensus", "store-no-majority")] : [],
-        ...minute >= failsAt ? [trouble("web", "health-check-failing", { level: "warn", nodes: ["vps"] })] : [],
+        ...findingsAfter("failed", WELL),
+        ...minute < majorityAt ? [finding("consensus", "store-no-majority")] : [],
+        ...minute >= failsAt ? [finding("web", "health-check-failing", { severity: "warning", nodes: ["vps"] })] : [],
       ], minute * MINUTE));
     expect(polls.findIndex((problems) => problems.some(({ key }) => key === "web"))).toBe(reportedAt);
   },
@@ -141,9 +141,9 @@ test.each([
   const finder = new ProblemFinder();
   const polls = Array.from({ length: 15 }, (_, minute) =>
     finder.problemsOf([
-      ...troublesAfter("failed", WELL),
-      ...minute < minutes.majorityAt ? [trouble("consensus", "store-no-majority")] : [],
-      ...minute >= minutes.failsAt ? [trouble("web", "calls-failing", { level: "bad", nodes: ["vps"] })] : [],
+      ...findingsAfter("failed", WELL),
+      ...minute < minutes.majorityAt ? [finding("consensus", "store-no-majority")] : [],
+      ...minute >= minutes.failsAt ? [finding("web", "calls-failing", { severity: "problem", nodes: ["vps"] })] : [],
     ], minute * MINUTE));
   expect(polls.findIndex((problems) => problems.some(({ key }) => key === "web"))).toBe(minutes.reportedAt);
 });
@@ -152,40 +152,43 @@ test("a few failed calls after an outage do not hide many that begin later", () 
   const finder = new ProblemFinder();
   const polls = Array.from({ length: 8 }, (_, minute) =>
     finder.problemsOf([
-      ...troublesAfter("failed", WELL),
-      trouble("consensus", "store-no-majority"),
-      trouble("web", "calls-failing", { level: minute < 6 ? "warn" : "bad", nodes: ["vps"] }),
+      ...findingsAfter("failed", WELL),
+      finding("consensus", "store-no-majority"),
+      finding("web", "calls-failing", { severity: minute < 6 ? "warning" : "problem", nodes: ["vps"] }),
     ], minute * MINUTE));
   expect(polls.findIndex((problems) => problems.some(({ key }) => key === "web"))).toBe(6);
 });
 
 test("a restart is only a trace", () => {
   const restarted = { ...WELL, instances: WELL.instances.map((one) => ({ ...one, restarts: 1 })) };
-  expect(problemsOf(troublesAfter("alive", WELL, restarted))).toMatchObject([{ key: "shop", level: "past" }]);
+  expect(problemsOf(findingsAfter("alive", WELL, restarted))).toMatchObject([{ key: "shop", severity: "past" }]);
 });
 
 test("of too many problems the worst remain", () => {
-  const mild = Array.from({ length: PROBLEMS_MAX }, (_, n) => trouble(`s${n}`, "service-degraded", { level: "warn" }));
-  const problems = problemsOf([...mild, trouble("web", "service-down")]);
+  const mild = Array.from(
+    { length: PROBLEMS_MAX },
+    (_, n) => finding(`s${n}`, "service-degraded", { severity: "warning" }),
+  );
+  const problems = problemsOf([...mild, finding("web", "service-down")]);
   expect([problems.length, problems[0]!.key]).toEqual([PROBLEMS_MAX, "web"]);
 });
 
-test("a trouble that begins or grows long after an outage is a problem of its own", () => {
+test("a finding that begins or grows long after an outage is a problem of its own", () => {
   const finder = new ProblemFinder();
-  const outage = troublesAfter("failed", WELL);
+  const outage = findingsAfter("failed", WELL);
   let nowMs = 0;
-  const keysFor10Minutes = (...troubles: Trouble[]): string[] => {
+  const keysFor10Minutes = (...findings: ClusterFinding[]): string[] => {
     const polls = Array.from({ length: MINUTE / SECOND }, () => nowMs += 10 * SECOND);
-    return polls.map((atMs) => finder.problemsOf([...outage, ...troubles], atMs)).at(-1)!.map(({ key }) => key);
+    return polls.map((atMs) => finder.problemsOf([...outage, ...findings], atMs)).at(-1)!.map(({ key }) => key);
   };
-  const web = trouble("web", "service-short", { missing: 1 });
-  const store = trouble("consensus", "calls-failing", { nodes: ["vps"], instances: ["vps consensus@1"] });
+  const web = finding("web", "service-short", { missing: 1 });
+  const store = finding("consensus", "calls-failing", { nodes: ["vps"], instances: ["vps consensus@1"] });
   expect(keysFor10Minutes({ ...web, nodes: ["pi"] })).toEqual(["node pi"]);
   expect(keysFor10Minutes(web)).toEqual(["node pi"]);
-  expect(keysFor10Minutes(web, store, trouble("mail", "service-short", { missing: 1 }))).toEqual([
+  expect(keysFor10Minutes(web, store, finding("mail", "service-short", { missing: 1 }))).toEqual([
     "node pi",
     "consensus",
     "mail",
   ]);
-  expect(keysFor10Minutes(trouble("web", "service-short", { missing: 3 }))).toEqual(["node pi", "web"]);
+  expect(keysFor10Minutes(finding("web", "service-short", { missing: 3 }))).toEqual(["node pi", "web"]);
 });

@@ -1,7 +1,7 @@
 import { MINUTE, shortened } from "../../base/mod.ts";
-import type { Trouble } from "../dashboard/mod.ts";
+import type { ClusterFinding } from "../dashboard/mod.ts";
 import { ANY_NODE, type FindingCode, ruleOf } from "../../service/findings/mod.ts";
-import type { Problem } from "./core/mod.ts";
+import type { FindingGroup } from "./core/mod.ts";
 
 /** The maximum number of problems. With `TITLE_LENGTH_MAX`, it bounds the state that the nodes exchange. */
 export const PROBLEMS_MAX = 128;
@@ -22,9 +22,9 @@ const ONSET_MS_MAX = 3 * MINUTE;
  * counts as new.
  */
 const GAP_MS_MAX = 1 * MINUTE;
-const LEVELS: readonly Problem["level"][] = ["outage", "bad", "warn", "past"];
+const WORST_FIRST: readonly string[] = ["problem", "warning", "past"];
 
-/** A trouble that is attributed to the outage of `node`. It becomes a problem of its own if it gets worse later. */
+/** A finding that is attributed to the outage of `node`. It becomes a problem of its own if it gets worse later. */
 interface Effect {
   readonly node: string;
   readonly missing: number;
@@ -33,101 +33,106 @@ interface Effect {
 }
 
 /**
- * Groups the dashboard's `Trouble` entries into the problems that notifications report. It remembers which entries
+ * Groups the dashboard's findings into the problems that notifications report. It remembers which findings
  * began with a node's outage.
  */
 export class ProblemFinder {
   /** When each node's outage was first and last seen. */
   readonly #outages = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
-  /** The troubles that are attributed to an outage, by `effectKeyOf`. */
+  /** The findings that are attributed to an outage, by `effectKeyOf`. */
   readonly #effects = new Map<string, Effect>();
   /** When the store last had no majority, without which nothing fails over. */
   #noMajorityAtMs = -Infinity;
 
   /**
    * The problems of one poll, the worst first: one for each outage, each service and each finding of a node.
-   * A trouble that follows from an outage is only a detail of it, so it comes and goes without a message.
+   * A finding that follows from an outage is only a detail of it, so it comes and goes without a message.
    */
-  problemsOf(troubles: readonly Trouble[], nowMs: number): Problem[] {
+  problemsOf(findings: readonly ClusterFinding[], nowMs: number): FindingGroup[] {
     for (const seen of [this.#outages, this.#effects]) {
       for (const [key, { lastMs }] of seen) if (nowMs - lastMs > GAP_MS_MAX) seen.delete(key);
     }
-    const away = troubles.filter(isOutage).flatMap(({ nodes }) => nodes);
+    const away = findings.filter(isOutage).flatMap(({ nodes }) => nodes);
     for (const node of away) {
       this.#outages.set(node, { firstMs: this.#outages.get(node)?.firstMs ?? nowMs, lastMs: nowMs });
     }
-    if (troubles.some(({ code }) => code === "store-no-majority")) this.#noMajorityAtMs = nowMs;
-    const posted = troubles.filter((trouble) => !ruleOf(trouble).isQuiet);
+    if (findings.some(({ code }) => code === "store-no-majority")) this.#noMajorityAtMs = nowMs;
+    const posted = findings.filter((finding) => !ruleOf(finding).isQuiet);
     const byCause = Map.groupBy(posted, (one) => isOutage(one) ? undefined : this.#causeOf(one, away, nowMs));
     return problemsByCause(byCause);
   }
 
-  /** Returns the unreachable node, from `away`, whose outage explains a trouble; undefined if none does. */
-  #causeOf(trouble: Trouble, away: readonly string[], nowMs: number): string | undefined {
-    const key = effectKeyOf(trouble);
-    const missing = trouble.missing ?? 0;
+  /** Returns the unreachable node, from `away`, whose outage explains a finding; undefined if none does. */
+  #causeOf(finding: ClusterFinding, away: readonly string[], nowMs: number): string | undefined {
+    const key = effectKeyOf(finding);
+    const missing = finding.missing ?? 0;
     const known = this.#effects.get(key);
-    let node = evidentCause(trouble, away);
+    let node = evidentCause(finding, away);
     const awaitsFailover = nowMs - this.#noMajorityAtMs <= ONSET_MS_MAX;
-    if (node === undefined && mayFollowOutage(trouble, awaitsFailover)) {
+    if (node === undefined && mayFollowOutage(finding, awaitsFailover)) {
       // A health check has to pass again once its database has had time to fail over.
-      const mayLast = trouble.code !== "health-check-failing" || awaitsFailover;
+      const mayLast = finding.code !== "health-check-failing" || awaitsFailover;
       const isNoWorse = known !== undefined && missing <= known.missing &&
-        (known.hasFailedManyCalls || !failsManyCalls(trouble));
+        (known.hasFailedManyCalls || !failsManyCalls(finding));
       node = mayLast && isNoWorse && away.includes(known.node)
         ? known.node
         : away.find((one) => nowMs - this.#outages.get(one)!.firstMs <= ONSET_MS_MAX);
     }
-    const hasFailedManyCalls = known?.hasFailedManyCalls === true || failsManyCalls(trouble);
+    const hasFailedManyCalls = known?.hasFailedManyCalls === true || failsManyCalls(finding);
     if (node !== undefined) this.#effects.set(key, { node, missing, hasFailedManyCalls, lastMs: nowMs });
     return node;
   }
 }
 
 /**
- * Builds the problems to report. `byCause` groups the troubles by the unreachable node that caused them; independent
- * troubles are under `undefined`.
+ * Builds the problems to report. `byCause` groups the findings by the unreachable node that caused them; independent
+ * findings are under `undefined`.
  */
-function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Trouble[]>): Problem[] {
-  const problems = (byCause.get(undefined) ?? []).map((trouble): Problem => {
-    const { nodes, detail } = trouble;
-    const effects = isOutage(trouble) ? byCause.get(nodes[0]) ?? [] : [];
-    const title = titleOf(trouble);
+function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly ClusterFinding[]>): FindingGroup[] {
+  const problems = (byCause.get(undefined) ?? []).map((finding): FindingGroup => {
+    const { nodes, text } = finding;
+    const effects = isOutage(finding) ? byCause.get(nodes[0]) ?? [] : [];
+    const title = titleOf(finding);
     return {
-      key: keyOf(trouble),
-      level: isOutage(trouble) ? "outage" : ruleOf(trouble).severity === "past" ? "past" : trouble.level,
-      isStarting: trouble.isStarting,
+      key: keyOf(finding),
+      severity: isOutage(finding) ? "problem" : finding.severity,
+      isOutage: isOutage(finding),
+      isStarting: finding.isStarting,
       nodes,
       title,
-      details: [...detail === null || title.includes(detail) ? [] : [detail], ...effects.map(titleOf)],
+      details: [...title.includes(text) ? [] : [text], ...effects.map(titleOf)],
       hides: effects.filter((one) => !one.nodes.includes(nodes[0]!)).map(keyOf),
     };
-  }).sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
+  }).sort((a, b) => rankOf(a) - rankOf(b));
   return [...Map.groupBy(problems, ({ key }) => key).values()].slice(0, PROBLEMS_MAX).map(([worst, ...others]) => ({
     ...worst!,
-    isStarting: others.every(({ level }) => level === "past") ? worst!.isStarting : undefined,
+    isStarting: others.every(({ severity }) => severity === "past") ? worst!.isStarting : undefined,
     details: [...worst!.details, ...others.flatMap(({ title, details }) => [title, ...details])],
   }));
 }
 
-function isOutage({ code }: Trouble): boolean {
+function rankOf({ isOutage, severity }: FindingGroup): number {
+  return isOutage ? -1 : WORST_FIRST.indexOf(severity);
+}
+
+function isOutage({ code }: ClusterFinding): boolean {
   return OUTAGES.has(code);
 }
 
-/** Returns the unreachable node, from `away`, on which a trouble lies, or which its source gives as the cause. */
-function evidentCause({ nodes, causedBy = [] }: Trouble, away: readonly string[]): string | undefined {
+/** Returns the unreachable node, from `away`, on which a finding lies, or which its source gives as the cause. */
+function evidentCause({ nodes, causedBy = [] }: ClusterFinding, away: readonly string[]): string | undefined {
   if (nodes.length > 0 && nodes.every((node) => away.includes(node))) return nodes[0];
   return away.find((node) => causedBy.includes(node) || causedBy.includes(ANY_NODE));
 }
 
-/** Whether an outage can cause such a trouble, as can other faults. */
-function mayFollowOutage(trouble: Trouble, awaitsFailover: boolean): boolean {
-  const { code, level, service, nodes } = trouble;
+/** Whether an outage can cause such a finding, as can other faults. */
+function mayFollowOutage(finding: ClusterFinding, awaitsFailover: boolean): boolean {
+  const { code, severity, service, nodes } = finding;
   // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
   // member.
-  if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus")) return true;
+  if (FAILED_CALLS.has(code) && (severity !== "problem" || service === "consensus")) return true;
   // Without a failover, the callers of the missing nodes' services fail too.
-  if (failsManyCalls(trouble)) return awaitsFailover;
+  if (failsManyCalls(finding)) return awaitsFailover;
   // Many health checks ask a database, which may have been on that node.
   if (code === "health-check-failing") return true;
   // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
@@ -135,38 +140,34 @@ function mayFollowOutage(trouble: Trouble, awaitsFailover: boolean): boolean {
 }
 
 /** Whether a user's service fails so many calls that this is a problem, and not only a warning. */
-function failsManyCalls({ code, level, service }: Trouble): boolean {
-  return FAILED_CALLS.has(code) && level === "bad" && service !== "consensus";
+function failsManyCalls({ code, severity, service }: ClusterFinding): boolean {
+  return FAILED_CALLS.has(code) && severity === "problem" && service !== "consensus";
 }
 
-/** Returns a key for a trouble that stays the same when its numbers change. */
-function effectKeyOf(trouble: Trouble): string {
-  return `${nameOf(trouble)} ${FAILED_CALLS.has(trouble.code) ? "calls" : trouble.code}`;
+/** Returns a key for a finding that stays the same when its numbers change. */
+function effectKeyOf(finding: ClusterFinding): string {
+  return `${nameOf(finding)} ${FAILED_CALLS.has(finding.code) ? "calls" : finding.code}`;
 }
 
 /** The states of a service or node are one problem, so that a change from one to the next posts nothing. */
-function keyOf(trouble: Trouble): string {
-  const { isReported, subject = "" } = trouble;
+function keyOf(finding: ClusterFinding): string {
+  const { headline, subject = "" } = finding;
+  if (headline !== undefined) return nameOf(finding);
   // A failing backup that goes down must not be posted as resolved.
-  const code = trouble.code === "backup-down" ? "backup-failing" : trouble.code;
+  const code = finding.code === "backup-down" ? "backup-failing" : finding.code;
   const bounded = subject.length > TITLE_LENGTH_MAX ? Bun.hash(subject).toString(16) : subject;
-  return isReported ? [nameOf(trouble), code, bounded, ownNodeOf(trouble)].filter(Boolean).join(" ") : nameOf(trouble);
+  return [nameOf(finding), code, bounded, ruleOf(finding).isPerNode && finding.nodes[0]].filter(Boolean).join(" ");
 }
 
-/** The node of a finding that is posted for each node. */
-function ownNodeOf(trouble: Trouble): string | undefined {
-  return ruleOf(trouble).isPerNode && trouble.nodes[0];
-}
-
-function nameOf({ service, nodes }: Trouble): string {
+function nameOf({ service, nodes }: ClusterFinding): string {
   return service ?? `node ${nodes[0]}`;
 }
 
 /** The title of a finding has the first clause of its text, without the figures and advice that follow. */
-function titleOf(trouble: Trouble): string {
-  const { service, nodes, headline, detail, isReported } = trouble;
-  const lead = ruleOf(trouble).namesService ? "" : `${nameOf(trouble)}: `;
-  const what = isReported ? `${lead}${detail?.split(/[.,:;]\s/)[0]}` : `${nameOf(trouble)} ${headline}`;
-  const where = service === null || nodes.length === 0 ? "" : ` (${nodes.join(", ")})`;
+function titleOf(finding: ClusterFinding): string {
+  const { service, nodes, headline, text } = finding;
+  const lead = ruleOf(finding).namesService ? "" : `${nameOf(finding)}: `;
+  const what = headline === undefined ? `${lead}${text.split(/[.,:;]\s/)[0]}` : `${nameOf(finding)} ${headline}`;
+  const where = service === undefined || nodes.length === 0 ? "" : ` (${nodes.join(", ")})`;
   return shortened(what + where, TITLE_LENGTH_MAX);
 }

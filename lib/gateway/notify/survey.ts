@@ -3,7 +3,7 @@ import type { Member } from "../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { buildOverview } from "../dashboard/mod.ts";
 import { NodeReportTracker, PeerAgentConnection, POLLED_NODES_MAX } from "../poller/mod.ts";
-import type { Problem } from "./core/mod.ts";
+import type { FindingGroup } from "./core/mod.ts";
 import { ProblemFinder } from "./problems.ts";
 
 const ASK_MS_MAX = 5 * SECOND;
@@ -17,7 +17,7 @@ export class Survey {
   readonly #finder = new ProblemFinder();
 
   /** Polls the agents and returns the cluster's current problems. Throws if this node's own agent does not answer. */
-  async problems(): Promise<Problem[]> {
+  async problems(): Promise<FindingGroup[]> {
     await using own = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const [members, catalog, { services: kept }] = await Promise.all([own.members(), own.discover(), own.fleet()]);
     const polled = members.filter(({ state }) => state !== "left").slice(0, POLLED_NODES_MAX);
@@ -29,7 +29,7 @@ export class Survey {
     // Only a gateway knows the usual latencies and the missed services. Neither causes a notification.
     const usualP99Micros = (): undefined => undefined;
     const sources = { nodes, catalog, kept, missed: new Set<string>(), rttMs: new Map(), usualP99Micros };
-    return this.#finder.problemsOf(buildOverview(sources, () => true).troubles, performance.now());
+    return this.#finder.problemsOf(buildOverview(sources, () => true).findings, performance.now());
   }
 
   /** Closes the connections until the next poll. */

@@ -9,6 +9,7 @@ import {
 } from "../agent_api/mod.ts";
 import { lossReason, tunnelLink } from "../../net/mod.ts";
 import {
+  amended,
   answerWithin,
   CellError,
   MINUTE,
@@ -132,10 +133,9 @@ class RemoteAgent implements AgentConnection {
   /** Adds the node's name to a lost-connection error, since several agents are involved. */
   #named(error: unknown): unknown {
     if (!this.client.draining || !(error instanceof CellError) || error.code !== "UNAVAILABLE") return error;
-    const { message, retryable, data } = error;
-    const why = lossReason(message).replaceAll(` (node ${this.node})`, "");
+    const why = lossReason(error.message).replaceAll(` (node ${this.node})`, "");
     const what = `the connection to the nucleus of node ${this.node} was lost: ${why}`;
-    return new CellError(error.code, what, { retryable, data, cause: error });
+    return amended(error, { message: what });
   }
 }
 

@@ -104,14 +104,9 @@ export const CLUSTER_RULES = {
     meaning: "A node refuses questions from this one.",
     advice: "Ask on a node that is among its `managers`.",
   },
-  "nodes-too-old": {
-    severity: "note",
-    meaning: "Some nodes are too old to run kept services.",
-    advice: "Upgrade them.",
-  },
   "records-refused": {
     severity: "note",
-    meaning: "This node has refused records about kept services.",
+    meaning: "This node has refused records about services.",
     advice: "Read `cell logs nucleus`, and check the versions in `cell members`.",
   },
   "releases-mixed": {
@@ -149,7 +144,7 @@ export const DASHBOARD_RULES = {
   },
   "service-short": {
     severity: "problem",
-    meaning: "Fewer replicas of a kept service answer than it should have.",
+    meaning: "Fewer replicas of a service answer than it should have.",
     advice: "`cell health --all` gives the cause.",
   },
   "service-stopped": {

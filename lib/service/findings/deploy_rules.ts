@@ -42,7 +42,6 @@ export const DEPLOY_RULES = {
   "password-pending": warning("Wait for the roll-out: an undone release takes the password with it."),
   "port-warning": warning("Check `[cell.ports]` against the ports that the program opens."),
   "secrets-deleted": warning("Leave out `--prune` if you still need the secrets."),
-  "service-problem": warning("`cell health --all` has the code of the fault."),
   "type-problems-forced": warning("Repair the errors that `cell check` lists."),
   "used-service-unfit": warning("Correct `[cell] uses`, or deploy the service that it names."),
 

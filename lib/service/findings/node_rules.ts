@@ -1,52 +1,43 @@
 import type { Rules } from "./rule.ts";
 
+/** The consequences that all states share: a service that is not as it should be makes its node unhealthy. */
+const UNHEALTHY = { fails: "node", blocksUpgrade: true, namesService: true } as const;
+
 /** The states of services and instances. */
 export const STATE_RULES = {
   "service-starting": {
     severity: "note",
-    fails: "node",
-    blocksUpgrade: true,
-    namesService: true,
+    ...UNHEALTHY,
     meaning: "A service has fewer instances than it should, and the others are starting.",
     advice: "Wait, or read `cell logs SERVICE`.",
   },
   "service-degraded": {
     severity: "warning",
-    fails: "node",
-    blocksUpgrade: true,
-    namesService: true,
+    ...UNHEALTHY,
     meaning: "Only some instances of a service work.",
     advice: "`cell ps SERVICE` shows the others.",
   },
   "service-down": {
     severity: "problem",
-    fails: "node",
-    blocksUpgrade: true,
-    namesService: true,
+    ...UNHEALTHY,
     meaning: "No instance of a service works on a node.",
     advice: "Read `cell logs SERVICE`. After a deploy, `cell rollback SERVICE` goes back.",
   },
   "instance-degraded": {
     severity: "warning",
-    fails: "node",
-    blocksUpgrade: true,
-    namesService: true,
+    ...UNHEALTHY,
     meaning: "An instance runs, and its agent finds it impaired.",
     advice: "`cell ps SERVICE` gives the reason.",
   },
   "instance-down": {
     severity: "problem",
-    fails: "node",
-    blocksUpgrade: true,
-    namesService: true,
+    ...UNHEALTHY,
     meaning: "An instance has ended or hangs.",
     advice: "Read `cell logs SERVICE`.",
   },
   "instance-crash-looping": {
     severity: "problem",
-    fails: "node",
-    blocksUpgrade: true,
-    namesService: true,
+    ...UNHEALTHY,
     meaning: "An instance ends soon after each start.",
     advice: "Repair the error in `cell logs SERVICE`, or run `cell rollback SERVICE`.",
   },
@@ -96,12 +87,6 @@ export const NODE_RULES = {
       "An image has written a database or other data outside of its volumes. Its next release, or a move to another node, discards those files.",
     advice:
       "Save the files with `cell exec SERVICE -- tar -cC FOLDER . >saved.tar`. Then add the folder to `[cell] volumes`, deploy with `--yes`, and bring the files back with `cell exec SERVICE -- tar -xC FOLDER <saved.tar`.",
-  },
-  "node-outdated": {
-    severity: "problem",
-    fails: "node",
-    meaning: "Another node runs a version of Cell that is too old to share a cluster with this one.",
-    advice: "Stop all nodes, replace their binaries, and start them.",
   },
   "network-off": {
     severity: "problem",
@@ -409,6 +394,12 @@ export const NETWORK_RULES = {
     fails: "cluster",
     meaning: "Two nodes ignore each other, because their clocks differ too much.",
     advice: "Compare `date -u` on both, and set the clock that is wrong.",
+  },
+  "node-outdated": {
+    severity: "problem",
+    fails: "cluster",
+    meaning: "Another node runs a version of Cell that is too old to share a cluster with this one.",
+    advice: "Stop all nodes, replace their binaries, and start them.",
   },
   "node-renamed": {
     severity: "warning",

@@ -16,7 +16,7 @@ export interface Increase {
   readonly calls: number;
   readonly errors: number;
   readonly cpuMs: number;
-  /** The outcomes whose counts have grown. Empty for a process of an older version. */
+  /** The outcomes whose counts have grown. */
   readonly outcomes: readonly OutcomeTotals[];
   readonly callers: readonly CallerTotals[];
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { figuresOf, RecentActivity, type ServiceProcess, withRecentFigures } from "./mod.ts";
-import { fakeReading, withoutBuckets } from "./testing/fake_reading.ts";
+import { fakeReading } from "./testing/fake_reading.ts";
 
 test("figures are those of the last five seconds, not of a process's life", () => {
   const work = new RecentActivity();
@@ -45,13 +45,13 @@ test("a process that does not answer loses no calls, and its past is not taken f
   expect(figuresOf(work.last()).callsPerSecond).toBe(10);
 });
 
-test("a worker of 5e40779 gets recent rates and keeps the percentiles that it tells itself", () => {
+test("a process gets the rates and percentiles of its recent work", () => {
   const process = { instance: "hello@1", pid: 7, callsPerSecond: 1, p50Micros: 9, p99Micros: 99 } as ServiceProcess;
-  const recent = (change: typeof withoutBuckets) => {
-    const work = new RecentActivity();
-    for (const second of [0, 1]) work.add([change(fakeReading({ OK: { 15: 20 * second } }))], second * 1000);
-    return withRecentFigures([process], work.last())[0];
-  };
-  expect(recent(withoutBuckets)).toMatchObject({ callsPerSecond: 20, p50Micros: 9, p99Micros: 99 });
-  expect(recent((reading) => reading)).toMatchObject({ callsPerSecond: 20, p50Micros: 15, p99Micros: 15 });
+  const work = new RecentActivity();
+  for (const second of [0, 1]) work.add([fakeReading({ OK: { 15: 20 * second } })], second * 1000);
+  expect(withRecentFigures([process], work.last())[0]).toMatchObject({
+    callsPerSecond: 20,
+    p50Micros: 15,
+    p99Micros: 15,
+  });
 });

@@ -90,18 +90,13 @@ export interface RecentProcess extends ServiceProcess {
   errorsPerSecond?: number;
 }
 
-/**
- * Replaces each process's rates with recent ones. A process without work is unchanged, and one without a histogram
- * keeps its percentiles.
- */
+/** Replaces each process's rates with recent ones. A process without work is unchanged. */
 export function withRecentFigures(processes: readonly ServiceProcess[], work: readonly Work[]): RecentProcess[] {
   const byInstance = Map.groupBy(work, ({ instance }) => instance);
   return processes.map((process) => {
     const own = byInstance.get(process.instance);
     if (own === undefined || process.pid === null) return process;
-    const { p50Micros, p99Micros, ...rates } = figuresOf(own);
-    const lacksBuckets = own.some(({ calls, outcomes }) => calls > 0 && outcomes.length === 0);
-    return { ...process, ...rates, ...(!lacksBuckets && { p50Micros, p99Micros }) };
+    return { ...process, ...figuresOf(own) };
   });
 }
 

@@ -82,7 +82,6 @@ export class ConflictingStores {
 }
 
 const ENDING = "`cell consensus snapshot save old.snapshot` saves it, and `cell rm consensus` ends it";
-// Older versions of Cell read the first words.
 const REPLACED =
   "this node has a store of its own, and clients use another one, that of the cluster: what was written here is " +
   `not there. ${ENDING}`;

@@ -294,7 +294,6 @@ export class GroupMembership {
     const away = this.#silentAmong(voters);
     if (away.length > 0) {
       const advice = `For a machine that is gone for good: cell consensus remove ${away[0]}`;
-      // Older versions of Cell read "cannot be reached".
       warnings.push(`${away.join(", ")} cannot be reached. ${advice}`);
     }
     return [...warnings, ...placementWarnings(voters)];

@@ -11,12 +11,13 @@ setDefaultTimeout(BUILD_MS_MAX);
 
 const REFUSAL = /node old runs Cell 0\.[1-3]\.0, .* Stop all nodes, replace their binaries, and start them/;
 
-/** Waits until `cell health` fails on `node`, and names the node "old". */
+/** Waits until `cell health` on `node` names the node "old". Only `--all` fails, since a watchdog's reboot cannot help. */
 async function untilNamed(node: ClusterNode): Promise<void> {
   await until(async () => {
-    const { exit, stdout, stderr } = await node.cell(["health"]);
-    return exit === 1 && REFUSAL.test(stdout + stderr);
+    const { exit, stderr } = await node.cell(["health"]);
+    return exit === 0 && REFUSAL.test(stderr);
   }, `${node.name} to name the older node`);
+  expect(await node.cell(["health", "--all"])).toMatchObject({ exit: 1, stdout: expect.stringMatching(REFUSAL) });
 }
 
 test.skipIf(whyNoReleasedBinary("86dc0e4e") !== undefined)(

@@ -1,4 +1,4 @@
-/** Number formatting for the page. The gateway uses it for the texts of troubles too. */
+/** Number formatting for the page. The gateway uses it for the texts of findings too. */
 
 /** The placeholder for an unknown value. */
 export const NONE = "–";

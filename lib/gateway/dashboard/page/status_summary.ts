@@ -1,4 +1,4 @@
-import type { Overview, Trouble } from "../overview_types.ts";
+import type { ClusterFinding, Overview } from "../overview_types.ts";
 import type { Level } from "../level.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { countText, durationText, microsText, percentText, rateText } from "./number_format.ts";
@@ -6,16 +6,16 @@ import { nodesText } from "./card_parts.ts";
 import { linkTo, mark } from "./status_icons.ts";
 import type { PageState } from "./page_state.ts";
 
-/** The number of troubles shown by default. More would push the charts off the screen. */
-const TROUBLES_SHOWN = 5;
+/** The number of findings shown by default. More would push the charts off the screen. */
+const FINDINGS_SHOWN = 5;
 
 /** The state of the whole cluster in a few words. */
 export function summaryOf({ overview, outage }: PageState): { level: Level; text: string } {
   if (needsToken(outage)) return { level: "off", text: "Token needed" };
   if (outage !== undefined) return { level: "bad", text: "No connection" };
   if (overview === undefined) return { level: "off", text: "Connecting" };
-  const bad = overview.troubles.filter(({ level }) => level === "bad").length;
-  const warned = overview.troubles.length - bad;
+  const bad = overview.findings.filter(({ severity }) => severity === "problem").length;
+  const warned = overview.findings.length - bad;
   const parts = [bad > 0 && countText(bad, "problem"), warned > 0 && countText(warned, "warning")];
   return {
     level: bad > 0 ? "bad" : warned > 0 ? "warn" : "ok",
@@ -28,12 +28,12 @@ export function needsToken(outage: PageState["outage"]): boolean {
   return outage?.status === 401 || outage?.status === 403;
 }
 
-/** The top of the page: the overall status, the totals, and each trouble with its place. */
+/** The top of the page: the overall status, the totals, and each finding with its place. */
 export function statusSummary(state: PageState): Shape {
   const { overview, outage, receivedAt, showsAllTroubles } = state;
   const { level, text } = summaryOf(state);
   const current = outage === undefined ? overview : undefined;
-  const troubles = current?.troubles ?? [];
+  const findings = current?.findings ?? [];
   const age = overview === undefined ? "" : ` The figures below are ${durationText(Date.now() - receivedAt)} old.`;
   return h(
     "section",
@@ -49,10 +49,10 @@ export function statusSummary(state: PageState): Shape {
       ),
       current && totals(current),
     ),
-    troubles.length > 0 &&
-      h("ul", { id: "troubles" }, troubles.slice(0, showsAllTroubles ? undefined : TROUBLES_SHOWN).map(troubleView)),
-    troubles.length > TROUBLES_SHOWN &&
-      h("button", { id: "all-troubles" }, showsAllTroubles ? "Show fewer" : `Show all ${troubles.length}`),
+    findings.length > 0 &&
+      h("ul", { id: "troubles" }, findings.slice(0, showsAllTroubles ? undefined : FINDINGS_SHOWN).map(findingView)),
+    findings.length > FINDINGS_SHOWN &&
+      h("button", { id: "all-troubles" }, showsAllTroubles ? "Show fewer" : `Show all ${findings.length}`),
   );
 }
 
@@ -112,9 +112,10 @@ function totals({ total: { callsPerSecond, errorsPerSecond, p50Micros, p99Micros
   );
 }
 
-function troubleView({ level, service, nodes, headline, detail }: Trouble): Shape {
+function findingView({ severity, service, nodes, headline = "has a problem", text }: ClusterFinding): Shape {
+  const level = severity === "problem" ? "bad" : "warn";
   const place = nodesText(nodes);
-  const subject: Child = service === null
+  const subject: Child = service === undefined
     ? ["Node ", h("b", {}, place), ` ${headline}`]
     : [h("a", { href: linkTo(service) }, service), ` ${headline}`, place !== "" && [" on ", h("b", {}, place)]];
   return h(
@@ -126,7 +127,7 @@ function troubleView({ level, service, nodes, headline, detail }: Trouble): Shap
       {},
       h("span", { class: "headline" }, subject),
       " ",
-      detail !== null && h("span", { class: "detail" }, detail),
+      text !== "" && h("span", { class: "detail" }, text),
     ),
   );
 }

@@ -47,7 +47,7 @@ export class TracePanel {
     const tabStop = slowest.find((trace) => trace.id === id) ?? slowest[0];
     const notes = [
       this.#problem,
-      missing.length > 0 && `No steps from ${missing.join(", ")}. An older version records none.`,
+      missing.length > 0 && `No steps from ${missing.join(", ")}.`,
     ];
     return [
       h(

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { HOUR, MINUTE, SECOND } from "../../../base/mod.ts";
 import { forEachSeed } from "../../../base/sim/mod.ts";
-import type { Problem } from "./mod.ts";
+import type { FindingGroup } from "./mod.ts";
 import { RESOLVED_MAX } from "./shared_state.ts";
 import { DELIVERED, NAMES, problem, SimulatedCluster, UNREACHABLE } from "./testing/simulated_cluster.ts";
 
@@ -10,7 +10,7 @@ const SHOP = problem("shop");
 /** `show` makes these the problems for a time, and returns the messages of that time. */
 function simulate(
   title: string,
-  play: (cluster: SimulatedCluster, show: (ms: number, ...problems: Problem[]) => string[]) => void,
+  play: (cluster: SimulatedCluster, show: (ms: number, ...problems: FindingGroup[]) => string[]) => void,
 ): void {
   test(title, () =>
     forEachSeed({ file: import.meta.path, test: title, count: 4 }, (seed) => {
@@ -40,7 +40,7 @@ simulate("a short fault and its trace give no message, unless the trace stays", 
 });
 
 simulate("a further replica has three minutes to start", (_, show) => {
-  const starting: Problem = { ...SHOP, isStarting: true };
+  const starting: FindingGroup = { ...SHOP, isStarting: true };
   expect([...show(2 * MINUTE, starting), ...show(MINUTE)]).toEqual([]);
   expect(show(4 * MINUTE, starting)).toEqual(["+shop"]);
 });
@@ -55,7 +55,7 @@ simulate("ever new short problems do not hold a message back", (_, show) => {
 });
 
 simulate("a lasting warning hides no failure of its service", (_, show) => {
-  for (const level of ["warn", "bad", "warn", "bad"] as const) {
+  for (const level of ["warning", "problem", "warning", "problem"] as const) {
     expect(show(12 * MINUTE, problem("shop", level))).toEqual(["+shop"]);
   }
 });
@@ -101,7 +101,7 @@ simulate("the node that manages most nodes becomes the sender", (cluster) => {
 for (const role of ["the sender", "another node"]) {
   simulate(`a power cut of ${role} gives one message, and its return one more`, (cluster, show) => {
     const board = NAMES.find((name) => cluster.senders.includes(name) === (role === "the sender"))!;
-    const disk = problem("disk", "bad", [board]);
+    const disk = problem("disk", "problem", [board]);
     expect(show(MINUTE, disk)).toEqual(["+disk"]);
     cluster.cutPower(board);
     expect(show(2 * MINUTE, disk, SHOP, problem("web"))).toEqual([[`+${board}`, "+shop", "+web"].sort().join(" ")]);
@@ -165,7 +165,7 @@ simulate("boards that had no internet send nothing stale afterwards", (cluster) 
 });
 
 simulate("the heartbeat comes every minute despite a warning, and not while a problem lasts", (cluster, show) => {
-  show(10 * MINUTE, problem("web", "warn"));
+  show(10 * MINUTE, problem("web", "warning"));
   for (const gap of gapsOf(cluster.heartbeatsAtMs)) expect(gap).toBeWithin(55 * SECOND, 70 * SECOND);
   show(MINUTE, SHOP);
   expect(cluster.heartbeatsAtMs.splice(0).length).toBeGreaterThan(9);

@@ -1,5 +1,5 @@
 import { backoffMs, HOUR, MINUTE, SECOND } from "../../../base/mod.ts";
-import { type Message, type Problem, ProblemWatch, toldBy } from "./problem_watch.ts";
+import { type FindingGroup, type Message, ProblemWatch, toldBy } from "./problem_watch.ts";
 import { type Destination, mergeStates, nextClock, type SharedState, type Told } from "./shared_state.ts";
 
 /** The pause between two rounds of checking the cluster for problems and sending notifications. */
@@ -114,7 +114,7 @@ export class NotifyCore {
   }
 
   /** Records the current problems, and returns the requests that are due. */
-  observe(problems: readonly Problem[]): Post[] {
+  observe(problems: readonly FindingGroup[]): Post[] {
     if (!this.#isSender) return [];
     const nowMs = this.environment.steadyMs();
     if (nowMs - this.#observedAtMs > GAP_MS_MAX) this.#watch = undefined;

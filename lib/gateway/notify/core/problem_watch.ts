@@ -23,12 +23,14 @@ const RESOLVED_GROUP_MS_MAX = 3 * MINUTE;
 const FLAPPING_REPEATS = 2;
 const FLAPPING_MS = 10 * MINUTE;
 
-/** A current problem of the cluster. */
-export interface Problem {
+/** The findings that are posted as one problem: those of an outage, the states of a service, or a single one. */
+export interface FindingGroup {
   /** Identifies the problem, even when its text and numbers change. */
   readonly key: string;
-  /** The severity. "past" is a fault that has already ended, and "outage" is a node that does not answer. */
-  readonly level: "past" | "warn" | "bad" | "outage";
+  /** The worst severity among them, from the table of findings. */
+  readonly severity: string;
+  /** Whether a node does not answer. */
+  readonly isOutage: boolean;
   /** Set if a running service only waits for further replicas, as on a new node. That is reported after `RECURRING_MS`. */
   readonly isStarting?: true | undefined;
   readonly nodes: readonly string[];
@@ -40,16 +42,16 @@ export interface Problem {
 
 /** The content of one notification: the problems that have begun and ended. */
 export interface Message {
-  readonly began: readonly Problem[];
+  readonly began: readonly FindingGroup[];
   readonly ended: readonly Told[];
 }
 
 interface Sighting {
-  readonly problem: Problem;
+  readonly problem: FindingGroup;
   readonly patienceMs: number;
   readonly firstMs: number;
   readonly lastMs: number;
-  /** How long the problem has been active, at the level "warn" or worse. `badMs` is the time at "bad" or worse. */
+  /** How long the problem has been active, as a warning or worse. `badMs` is the time as worse. */
   readonly seenMs: number;
   readonly badMs: number;
   /** When it was last seen as more than a warning; `firstMs` if never. */
@@ -82,25 +84,25 @@ export class ProblemWatch {
     );
   }
 
-  observe(problems: readonly Problem[], nowMs: number): void {
+  observe(problems: readonly FindingGroup[], nowMs: number): void {
     const recent = new Map(this.#recent().map((one) => [one.problem.key, one]));
     const isRecovering = [...recent].some(([key, one]) =>
-      one.problem.level === "outage" && hasLasted(one) && !problems.some((problem) => problem.key === key)
+      one.problem.isOutage && hasLasted(one) && !problems.some((problem) => problem.key === key)
     );
     for (const problem of problems) {
       const before = recent.get(problem.key);
       const isExcused = problem.isStarting && nowMs - (before?.firstMs ?? nowMs) < RECURRING_MS;
-      const stepMs = before === undefined || problem.level === "past" || isExcused ? 0 : nowMs - this.#nowMs;
+      const stepMs = before === undefined || problem.severity === "past" || isExcused ? 0 : nowMs - this.#nowMs;
       this.#sightings.set(problem.key, {
         problem,
-        patienceMs: before?.patienceMs ?? (isRecovering && problem.level !== "outage" ? RECOVERY_MS : PATIENCE_MS),
+        patienceMs: before?.patienceMs ?? (isRecovering && !problem.isOutage ? RECOVERY_MS : PATIENCE_MS),
         firstMs: before?.firstMs ?? nowMs,
         lastMs: nowMs,
         seenMs: (before?.seenMs ?? 0) + stepMs,
         badMs: (before && nowMs - before.lastBadMs <= PATIENCE_MS ? before.badMs : 0) + (isBad(problem) ? stepMs : 0),
         lastBadMs: isBad(problem) ? nowMs : before?.lastBadMs ?? nowMs,
       });
-      if (problem.level === "outage") this.#outageAtMs.set(problem.nodes[0]!, nowMs);
+      if (problem.isOutage) this.#outageAtMs.set(problem.nodes[0]!, nowMs);
     }
     for (const [key, { lastMs }] of this.#sightings) if (nowMs - lastMs > FLAPPING_MS) this.#sightings.delete(key);
     for (const [node, atMs] of this.#outageAtMs) if (nowMs - atMs > FLAPPING_MS) this.#outageAtMs.delete(node);
@@ -128,7 +130,7 @@ export class ProblemWatch {
     const ended = absent.some((one) => this.#isOver(one)) ? absent : [];
     if (began.length + ended.length === 0) return void this.#waitingSinceMs.delete(id);
 
-    const isComing = present.some((one) => !hasLasted(one) && one.problem.level !== "past");
+    const isComing = present.some((one) => !hasLasted(one) && one.problem.severity !== "past");
     const isGoing = [...open.values()].some((one) =>
       !absent.includes(one) &&
       (this.#absentMs(one) > 0 || ended.some(({ nodes }) => nodes.some((node) => one.causes.includes(node))))
@@ -159,9 +161,9 @@ export class ProblemWatch {
 
 /** Returns the updated entries for a URL's list of reported problems, after a message was delivered to that URL. */
 export function toldBy({ began, ended }: Message, told: readonly Told[], wallMs: number): Told[] {
-  const outages = began.filter(({ level }) => level === "outage").flatMap(({ nodes }) => nodes);
+  const outages = began.filter(({ isOutage }) => isOutage).flatMap(({ nodes }) => nodes);
   const opened = began.map((problem): Told => {
-    const { key, title, nodes, level } = problem;
+    const { key, title, nodes, isOutage } = problem;
     const before = told.find((one) => one.key === key);
     const isSoon = before !== undefined && wallMs - before.clock < FLAPPING_MS;
     return {
@@ -169,7 +171,7 @@ export function toldBy({ began, ended }: Message, told: readonly Told[], wallMs:
       title,
       nodes,
       state: isBad(problem) ? "bad" : "warn",
-      causes: level === "outage" ? [] : outages,
+      causes: isOutage ? [] : outages,
       repeats: isSoon ? before.repeats + Number(!isOpen(before)) : 0,
       clock: nextClock(before, wallMs),
     };
@@ -189,8 +191,8 @@ function hasLasted({ seenMs, patienceMs, firstMs, lastMs }: Sighting): boolean {
 }
 
 /** Whether a problem is more severe than a warning. */
-export function isBad({ level }: Problem): boolean {
-  return level === "bad" || level === "outage";
+export function isBad({ severity }: FindingGroup): boolean {
+  return severity === "problem";
 }
 
 /** Whether a reported problem has not ended. */

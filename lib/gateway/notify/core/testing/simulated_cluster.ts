@@ -1,6 +1,14 @@
 import { MINUTE, SECOND } from "../../../../base/mod.ts";
 import { Random, Timeline } from "../../../../base/sim/mod.ts";
-import { NO_STATE, NotifyCore, type Outcome, type Post, type Problem, ROUND_MS, type SharedState } from "../mod.ts";
+import {
+  type FindingGroup,
+  NO_STATE,
+  NotifyCore,
+  type Outcome,
+  type Post,
+  ROUND_MS,
+  type SharedState,
+} from "../mod.ts";
 
 /** The outcome of a request that has arrived. */
 export const DELIVERED: Outcome = { error: null, isAnswered: true };
@@ -14,7 +22,7 @@ export class SimulatedCluster {
   readonly random: Random;
   readonly cores = new Map<string, NotifyCore>();
   /** The problems besides outages. */
-  problems: Problem[] = [];
+  problems: FindingGroup[] = [];
   /** The nodes on the other side of a partition. */
   apart: string[] = [];
   managed: Record<string, number> = {};
@@ -91,7 +99,7 @@ export class SimulatedCluster {
     }
   }
 
-  #seenBy(name: string): Problem[] {
+  #seenBy(name: string): FindingGroup[] {
     const away = [...NAMES, "old"].filter((other) => !this.#reaches(name, other));
     const visible = this.problems.filter(({ nodes }) => !nodes.some((node) => away.includes(node)));
     return [...away.map((node) => problem(node, "outage", [node])), ...visible];
@@ -110,7 +118,10 @@ export class SimulatedCluster {
   }
 }
 
+type Level = "past" | "warning" | "problem" | "outage";
+
 /** A problem whose title is its key. */
-export function problem(key: string, level: Problem["level"] = "bad", nodes: string[] = []): Problem {
-  return { key, level, nodes, title: key, details: [], hides: [] };
+export function problem(key: string, level: Level = "problem", nodes: string[] = []): FindingGroup {
+  const isOutage = level === "outage";
+  return { key, severity: isOutage ? "problem" : level, isOutage, nodes, title: key, details: [], hides: [] };
 }

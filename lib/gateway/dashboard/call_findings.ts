@@ -1,8 +1,8 @@
 import { figuresOf, RECENT_MS_MAX, type Work } from "../../service/inspect/mod.ts";
 import { isProxyMethod, PROXY_METHODS } from "../../service/proxy_protocol/mod.ts";
-import type { Trouble } from "./overview_types.ts";
+import { judged } from "./cluster_finding.ts";
+import type { ClusterFinding } from "./overview_types.ts";
 import { durationText, microsText, percentText } from "./page/number_format.ts";
-import { kindOf } from "./trouble_kind.ts";
 
 /**
  * Codes that say that the server is at fault: OpenTelemetry's list, and shed load. The others are answers to a wrong request,
@@ -52,18 +52,18 @@ export interface ServiceWork {
 
 interface Faults {
   readonly share: number;
-  /** The method and code that failed most often. */
-  readonly most: string | undefined;
+  /** The method and code that failed most often; empty if none did. */
+  readonly most: string;
 }
 
 /**
  * Reports calls that fail, or take far longer than `usualP99Micros`. Failures stay visible for a while after they end.
  */
-export function callTroubles(
+export function callFindings(
   service: string,
   { now, lately }: ServiceWork,
   usualP99Micros: number | undefined,
-): Trouble[] {
+): ClusterFinding[] {
   return [
     ...failures(service, now, lately),
     ...(usualP99Micros === undefined ? [] : slowness(service, now, usualP99Micros)),
@@ -71,40 +71,35 @@ export function callTroubles(
 }
 
 /** Reports failing calls. Each instance is judged alone, so healthy instances do not hide a failing one. */
-function failures(service: string, now: readonly InstanceWork[], lately: readonly InstanceWork[]): Trouble[] {
+function failures(service: string, now: readonly InstanceWork[], lately: readonly InstanceWork[]): ClusterFinding[] {
   const above = (instances: readonly InstanceWork[], share: number) =>
     instances.filter(({ work }) => faultsOf(work).share >= share);
   const ill = above(now, FAULT_SHARE_WARN);
   if (ill.length > 0) {
-    const { share, most = null } = faultsOf(workOf(now));
-    const kind = kindOf(above(ill, FAULT_SHARE_BAD).length > 0 ? "calls-failing" : "some-calls-failing");
-    return [{ ...kind, service, ...placeOf(ill), headline: `fails ${percentText(share)} of its calls`, detail: most }];
+    const { share, most: text } = faultsOf(workOf(now));
+    const code = above(ill, FAULT_SHARE_BAD).length > 0 ? "calls-failing" : "some-calls-failing";
+    return [judged(code, `fails ${percentText(share)} of its calls`, { service, ...placeOf(ill), text })];
   }
   const errors = faultsOf(workOf(now), (code) => code !== "OK");
   if (errors.share >= ERROR_SHARE_WARN && workOf(now).reduce((sum, { calls }) => sum + calls, 0) >= ERROR_CALLS_MIN) {
-    return [{
-      ...kindOf("calls-refused"),
-      service,
-      ...placeOf(now.filter(({ work }) => work.some(({ errors }) => errors > 0))),
-      headline: "refuses nearly all calls",
-      detail: errors.most ?? null,
-    }];
+    const refusing = now.filter(({ work }) => work.some(({ errors }) => errors > 0));
+    return [judged("calls-refused", "refuses nearly all calls", { service, ...placeOf(refusing), text: errors.most })];
   }
   const wereIll = above(lately, FAULT_SHARE_WARN);
   if (wereIll.length === 0) return [];
   const headline = `had failed calls in the last ${durationText(RECENT_MS_MAX)}`;
-  const detail = faultsOf(workOf(wereIll)).most ?? null;
-  return [{ ...kindOf("calls-failed"), service, ...placeOf(wereIll), headline, detail }];
+  const text = faultsOf(workOf(wereIll)).most;
+  return [judged("calls-failed", headline, { service, ...placeOf(wereIll), text })];
 }
 
-function slowness(service: string, now: readonly InstanceWork[], usualMicros: number): Trouble[] {
+function slowness(service: string, now: readonly InstanceWork[], usualMicros: number): ClusterFinding[] {
   const limitMicros = Math.max(usualMicros * SLOW_FACTOR, usualMicros + SLOW_MICROS_MIN);
   const p99Of = (work: readonly Work[]) => figuresOf(work).p99Micros ?? 0;
   const work = workOf(now);
   if (work.reduce((sum, { calls }) => sum + calls, 0) < SLOW_CALLS_MIN || p99Of(work) <= limitMicros) return [];
-  const detail = `p99 is ${microsText(p99Of(work))}, usually ${microsText(usualMicros)}`;
+  const text = `p99 is ${microsText(p99Of(work))}, usually ${microsText(usualMicros)}`;
   const slow = now.filter(({ work }) => p99Of(work) > limitMicros);
-  return [{ ...kindOf("calls-slow"), service, ...placeOf(slow), headline: "is slow", detail }];
+  return [judged("calls-slow", "is slow", { service, ...placeOf(slow), text })];
 }
 
 function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(code)): Faults {
@@ -114,9 +109,6 @@ function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(
   for (const { calls, errors, outcomes, perSecond } of work) {
     all += calls * perSecond;
     if (errors === 0) continue;
-    // Count all errors as faults if their codes are missing. Workers of an older Cell version (commit 5e40779) do not
-    // report the codes.
-    if (outcomes.length === 0) faults += errors * perSecond;
     for (const { method, code, durations } of outcomes.filter(({ code }) => isFault(code))) {
       const rate = durations.counts.reduce((sum, count) => sum + count, 0) * perSecond;
       const what = failureText(method, code);
@@ -124,7 +116,7 @@ function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(
       faults += rate;
     }
   }
-  return { share: all === 0 ? 0 : faults / all, most: [...rates].sort((a, b) => b[1] - a[1])[0]?.[0] };
+  return { share: all === 0 ? 0 : faults / all, most: [...rates].sort((a, b) => b[1] - a[1])[0]?.[0] ?? "" };
 }
 
 /**
@@ -142,7 +134,7 @@ function workOf(instances: readonly InstanceWork[]): Work[] {
   return instances.flatMap(({ work }) => work);
 }
 
-function placeOf(instances: readonly InstanceWork[]): Pick<Trouble, "nodes" | "instances"> {
+function placeOf(instances: readonly InstanceWork[]): Pick<ClusterFinding, "nodes" | "instances"> {
   return {
     nodes: [...new Set(instances.map(({ node }) => node))],
     instances: instances.map(({ node, instance }) => `${node} ${instance}`),

@@ -1,9 +1,9 @@
 /** How a check ended: only `fail` keeps services from working. */
-export type FindingStatus = "ok" | "warn" | "fail";
+export type CheckStatus = "ok" | "warn" | "fail";
 
 /** The result of a check. */
-export interface Finding {
-  status: FindingStatus;
+export interface CheckResult {
+  status: CheckStatus;
   /** The result, in one line. */
   found: string;
   /** The remedy; there whenever the status is not ok. It may have several lines. */
@@ -17,20 +17,20 @@ export type SelfCommand = (name: string) => readonly string[];
 export interface Check {
   name: string;
   /** Without `selfCommand`, a check leaves out the steps that need a child of this program. */
-  run(selfCommand?: SelfCommand): Finding | Promise<Finding>;
+  run(selfCommand?: SelfCommand): CheckResult | Promise<CheckResult>;
 }
 
-/** A finding that nothing has to be done about. */
-export function ok(found: string): Finding {
+/** A result that nothing has to be done about. */
+export function ok(found: string): CheckResult {
   return { status: "ok", found };
 }
 
-/** A finding that may become a problem. */
-export function warn(found: string, advice: string): Finding {
+/** A result that may become a problem. */
+export function warn(found: string, advice: string): CheckResult {
   return { status: "warn", found, advice };
 }
 
-/** A finding that keeps services from working. */
-export function fail(found: string, advice: string): Finding {
+/** A result that keeps services from working. */
+export function fail(found: string, advice: string): CheckResult {
   return { status: "fail", found, advice };
 }

@@ -2,10 +2,10 @@ import type { Finding, KeptService } from "../../service/agent_api/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
 import { type FindingCode, keptFindings, ruleOf, STATE_RULES } from "../../service/findings/mod.ts";
+import { judged } from "./cluster_finding.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
-import type { Trouble } from "./overview_types.ts";
+import type { ClusterFinding } from "./overview_types.ts";
 import { countText, durationText } from "./page/number_format.ts";
-import { kindOf } from "./trouble_kind.ts";
 
 /** How long the dashboard reports an instance that crashed and restarted. */
 const RESTART_SHOWN_MS = 1 * MINUTE;
@@ -18,34 +18,34 @@ const ILL_STATES: { readonly [state: string]: { readonly code: FindingCode; read
 };
 
 /** Returns a node's outage, or else its findings. `places` are the node's services that the viewer may see. */
-export function nodeTroubles(facts: NodeFacts, places: readonly Place[]): Trouble[] {
+export function nodeFindings(facts: NodeFacts, places: readonly Place[]): ClusterFinding[] {
   const { member: { name, state, sinceMs }, report, error, isSilent } = facts;
-  const outage = (code: FindingCode, headline: string, detail: string | null): Trouble[] => [
-    { ...kindOf(code), service: null, nodes: [name], instances: [], headline, detail },
-  ];
+  const outage = (
+    code: FindingCode,
+    headline: string,
+    text = "",
+  ): ClusterFinding[] => [judged(code, headline, { nodes: [name], text })];
   if (state === "left") return [];
   if (state === "failed") {
     const lost = places.filter(({ wanted }) => wanted > 0).map(({ service }) => service);
     const ran = lost.length === 0 ? "" : ` It ran ${lost.join(", ")}.`;
-    const detail = `It is not reachable from here. No sign of life for ${durationText(sinceMs)}.${ran}`;
-    return outage("node-failed", "has failed", detail);
+    const text = `It is not reachable from here. No sign of life for ${durationText(sinceMs)}.${ran}`;
+    return outage("node-failed", "has failed", text);
   }
   if (state === "suspect") {
     return outage("node-silent", "does not answer", "The other nodes suspect that it has failed.");
   }
-  if (isSilent) return outage("node-silent", "does not answer", error?.message ?? null);
-  // `instanceTroubles` reports the states of services and instances, for all nodes together.
-  return (report?.findings ?? []).filter((one) => isShown(one) && !Object.hasOwn(STATE_RULES, one.code)).map(
-    (finding) => {
-      const { service = null, subject, causedBy, text: detail } = finding;
-      const place = { service, nodes: [name], instances: [] };
-      // As a state of its service, it shares one notification with the service's other states.
-      if (finding.code === "site-failing") {
-        return { ...kindOf(finding), ...place, headline: "fails its visitors", detail };
-      }
-      return { ...kindOf(finding), ...place, headline: "has a problem", detail, isReported: true, subject, causedBy };
-    },
-  );
+  if (isSilent) return outage("node-silent", "does not answer", error?.message);
+  // `instanceFindings` reports the states of services and instances, for all nodes together.
+  const reported = (report?.findings ?? []).filter((one) => isShown(one) && !Object.hasOwn(STATE_RULES, one.code));
+  return reported.map((finding) => ({
+    ...finding,
+    severity: ruleOf(finding).severity,
+    nodes: [name],
+    instances: [],
+    // As a state of its service, it shares one notification with the service's other states.
+    ...finding.code === "site-failing" && { headline: "fails its visitors" },
+  }));
 }
 
 function isShown(finding: Finding): boolean {
@@ -53,14 +53,14 @@ function isShown(finding: Finding): boolean {
 }
 
 /**
- * Returns one trouble for each unhealthy state among a service's instances. A lost node is reported once, as a node.
+ * Returns one finding for each unhealthy state among a service's instances. A lost node is reported once, as a node.
  */
-export function instanceTroubles(
+export function instanceFindings(
   service: string,
   rows: readonly PlacedInstance[],
   places: readonly Place[],
   nodes: readonly NodeFacts[],
-): Trouble[] {
+): ClusterFinding[] {
   const about = (some: readonly PlacedInstance[]) => ({
     service,
     nodes: [...new Set(some.map(({ node }) => node))],
@@ -68,58 +68,50 @@ export function instanceTroubles(
   });
   const isUp = rows.some(({ state }) => state === "up");
   const ill = Map.groupBy(rows.filter(({ state }) => Object.hasOwn(ILL_STATES, state)), ({ state }) => state);
-  const troubles = [...ill].map(([state, some]): Trouble => ({
-    ...kindOf(ILL_STATES[state]!.code),
-    ...!isUp && { level: "bad" },
-    ...about(some),
-    headline: ILL_STATES[state]!.headline,
-    detail: some.map(({ instance, reason }) => reason === null ? instance : `${instance}: ${reason}`)[0]! +
-      (some.length > 1 ? ` (and ${some.length - 1} more)` : ""),
-  }));
+  const findings = [...ill].map(([state, some]) => {
+    const { instance, reason } = some[0]!;
+    const more = some.length > 1 ? ` (and ${some.length - 1} more)` : "";
+    const text = (reason === null ? instance : `${instance}: ${reason}`) + more;
+    const { code, headline } = ILL_STATES[state]!;
+    return judged(code, headline, { ...about(some), text, ...!isUp && { severity: "problem" } });
+  });
   const lost = rows.filter(({ state }) => state === "lost");
   if (lost.length > 0 && lost.length === rows.length) {
-    troubles.push({ ...kindOf("service-lost"), ...about(lost), headline: "has lost all its instances", detail: null });
+    findings.push(judged("service-lost", "has lost all its instances", about(lost)));
   }
   const bare = places.filter(({ state }) => state === "down" || state === "degraded");
-  if (bare.length > 0 && troubles.length === 0 && !rows.some(({ state }) => state === "starting")) {
+  if (bare.length > 0 && findings.length === 0 && !rows.some(({ state }) => state === "starting")) {
     const { state, reason } = bare[0]!;
-    const place = { service, nodes: bare.map(({ node }) => node), instances: [] };
-    const kind = kindOf(isUp ? "service-degraded" : "service-down");
-    troubles.push({ ...kind, ...place, headline: ILL_STATES[state]!.headline, detail: reason });
+    const fields = { service, nodes: bare.map(({ node }) => node), text: reason ?? "" };
+    findings.push(judged(isUp ? "service-degraded" : "service-down", ILL_STATES[state]!.headline, fields));
   }
   const restartedMs = ({ node, instance }: PlacedInstance): number =>
     nodes.find(({ member }) => member.name === node)?.restartedMs.get(instance) ?? Infinity;
   const restarted = rows.filter((row) => row.level !== "bad" && restartedMs(row) < RESTART_SHOWN_MS);
-  if (restarted.length > 0 && troubles.length === 0) {
-    const detail = restarted.map((row) => `${row.instance} ${durationText(restartedMs(row))} ago`).join(", ");
-    troubles.push({
-      ...kindOf("instance-restarted"),
-      ...about(restarted),
-      headline: "had to be started again",
-      detail,
-    });
+  if (restarted.length > 0 && findings.length === 0) {
+    const text = restarted.map((row) => `${row.instance} ${durationText(restartedMs(row))} ago`).join(", ");
+    findings.push(judged("instance-restarted", "had to be started again", { ...about(restarted), text }));
   }
-  return troubles;
+  return findings;
 }
 
-/**
- * Returns the problem to show if a kept service, which the cluster places on nodes itself, differs from its desired
- * state.
- */
-export function keptTroubles(kept: KeptService): Trouble[] {
+/** Joins the scheduler's findings about a service into one. */
+export function placementFindings(kept: KeptService): ClusterFinding[] {
   const { name, up, wanted, isStopped, holders, problems } = kept;
   const findings = keptFindings(kept).filter(isShown);
-  const worst = findings.find((one) => kindOf(one).level === "bad") ?? findings[0];
+  const worst = findings.find((one) => ruleOf(one).severity === "problem") ?? findings[0];
   if (worst === undefined) return [];
   const missing = isStopped ? 0 : wanted - up;
   if (missing <= 0 && isOnlyStarting(kept)) return [];
+  const shown = missing > 0 ? { code: "service-short" satisfies FindingCode } : worst;
   return [{
-    ...kindOf(missing > 0 ? "service-short" : worst),
+    code: shown.code,
+    severity: ruleOf(shown).severity,
     service: name,
     nodes: holders.filter(({ state }) => ["missing", "failed", "skipped"].includes(state)).map(({ node }) => node),
     instances: [],
     headline: missing > 0 ? `misses ${missing} of ${countText(wanted, "replica")}` : "is not as it was asked for",
-    detail: problems.join("; "),
+    text: problems.join("; "),
     causedBy: findings.flatMap(({ causedBy = [] }) => causedBy),
     missing: Math.max(missing, 0),
     ...up > 0 && isOnlyStarting(kept) && { isStarting: true },
@@ -134,19 +126,16 @@ function isOnlyStarting({ holders, fileProblems = [] }: KeptService): boolean {
 }
 
 /**
- * Returns the problem to show for a service that requests failed to reach, if the service is stopped. Other causes are
+ * Returns the finding for a service that requests failed to reach, if the service is stopped. Other causes are
  * reported elsewhere.
  */
-export function stopTroubles(service: string, places: readonly Place[], kept: KeptService | undefined): Trouble[] {
+export function stopFindings(
+  service: string,
+  places: readonly Place[],
+  kept: KeptService | undefined,
+): ClusterFinding[] {
   if (!(kept?.isStopped ?? places.every(({ state }) => state === "stopped"))) return [];
   const nodes = places.map(({ node }) => node);
-  const detail = `cell restart ${service} starts it again`;
-  return [{
-    ...kindOf("service-stopped"),
-    service,
-    nodes,
-    instances: [],
-    headline: "is stopped, and requests need it",
-    detail,
-  }];
+  const text = `cell restart ${service} starts it again`;
+  return [judged("service-stopped", "is stopped, and requests need it", { service, nodes, text })];
 }
