@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { type EventType, handlingOf } from "../../lib/schema/mod.ts";
 import { bigint, date, definitions, number, object, ref, string } from "../../lib/schema/testing/type_builders.ts";
-import { knownEvent } from "../../lib/service/mod.ts";
+import { knownEvent } from "../../lib/service/publishing/known_event_types.ts";
 import { eventOfArguments, eventOfJson } from "./parse_event.ts";
 
 /** Two services may give one name to different types. */

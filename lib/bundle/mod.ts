@@ -20,4 +20,3 @@
  * one package over several bundles, which needs a store of pieces on the receiver.
  */
 export { BundleService } from "./bundle_service.ts";
-export type { BundlePorts } from "./ports.ts";

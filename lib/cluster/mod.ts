@@ -41,13 +41,7 @@
  * **Invariants.** An instance is certified only while its process holds the instance's lock. An instance's published
  * entry is withdrawn when its process ends. No call to a service passes through this module, unless it is relayed.
  */
-export {
-  type Condition,
-  type LocalNode,
-  type PeerCaller,
-  SEALED_FILE_BYTES_MAX,
-  SPECIES_CALLERS_MAX,
-} from "./peer_api/mod.ts";
+export { type Condition, type LocalNode, type PeerCaller, SPECIES_CALLERS_MAX } from "./peer_api/mod.ts";
 export { Cluster } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
 export type { BundleTransport, EventTransport } from "./network/mod.ts";

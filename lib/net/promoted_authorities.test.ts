@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
+import { createAuthority } from "./identity/authority.ts";
 import { LINEAGE_MAX } from "./root_key_rules/mod.ts";
-import { type Authority, createAuthority, createTrust, type Credentials, type Trust } from "./identity/mod.ts";
+import { type Authority, createTrust, type Credentials, type Trust } from "./identity/mod.ts";
 import { admit, demote, instanceOn, promote } from "./identity/testing/mod.ts";
 import type { Link } from "./mod.ts";
 import { dialQuic, listenQuic } from "./quic/mod.ts";

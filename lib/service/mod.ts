@@ -42,7 +42,6 @@ export {
 export {
   canaryLink,
   chooseDirectory,
-  type Instance,
   KEPT_SPECIES_SUFFIX,
   listInstances,
   readKeptSpecies,
@@ -82,7 +81,6 @@ export {
   tsconfigText,
 } from "./loader/mod.ts";
 export {
-  countersOf,
   drainOnSignals,
   forwardFinalCounters,
   listenEarly,
@@ -103,7 +101,6 @@ export {
   handlerIncompatibilities,
   incompatibilitiesOfReleases,
   type KnownEvent,
-  knownEvent,
   newEventId,
   type Party,
   publishEvent,

@@ -30,5 +30,5 @@
  * either side died.
  */
 export { dialLocal, listenLocal, type LocalTransport } from "./link/mod.ts";
-export { RING_BYTES_MAX, Segment, SHARED_BYTES_MAX } from "./memory/mod.ts";
+export { RING_BYTES_MAX, Segment } from "./memory/mod.ts";
 export { RECORDS_PER_POLL, RingConsumer, RingProducer } from "./ring/mod.ts";

@@ -32,7 +32,7 @@
  */
 export { assertOwnLog } from "./wal_mismatch_check.ts";
 export { isLent, neededReleases, remembered, survivingReleases } from "./surviving_releases.ts";
-export { formatOf, type OpenOptions } from "./open_database.ts";
+export { formatOf } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";
 export { type ReleaseRow, type ServiceRow, TABLES } from "./tables.ts";
 export { releaseOf, settingsOf } from "./row_mapping.ts";

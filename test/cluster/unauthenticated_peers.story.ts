@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { CellError, MINUTE } from "../../lib/base/mod.ts";
+import { createAuthority } from "../../lib/net/identity/authority.ts";
 import {
-  createAuthority,
   createCredentials,
   createInstanceKey,
   createKeyPair,

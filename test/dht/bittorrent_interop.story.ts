@@ -5,7 +5,8 @@ import { promisify } from "node:util";
 import { formatPublicKey, parsePublicKey } from "../../lib/base/mod.ts";
 import type { DhtService } from "../../lib/dht/service/dht_service.ts";
 import { listenOf, LoopbackNodes } from "../../lib/dht/testing/loopback_nodes.ts";
-import { createKeyPair, signRaw, verifyRaw } from "../../lib/net/identity/mod.ts";
+import { verifyRaw } from "../../lib/net/identity/key_pair.ts";
+import { createKeyPair, signRaw } from "../../lib/net/identity/mod.ts";
 import { until } from "../harness/mod.ts";
 
 type Done<T> = (error: Error | null, result: T) => void;

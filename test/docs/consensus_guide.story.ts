@@ -13,8 +13,8 @@ import {
   SESSIONS_MAX,
   VALUE_BYTES_MAX,
 } from "../../lib/store/kv/store_limits.ts";
-import { DEFAULT_SETTINGS } from "../../lib/store/kv/mod.ts";
 import { KIB, MIB, SECOND } from "../../lib/base/mod.ts";
+import { DEFAULT_SETTINGS } from "../../lib/store/kv/store_settings.ts";
 import { CommandMachine } from "../harness/mod.ts";
 
 const GUIDE = ["cluster/store", "cluster/store-members"]

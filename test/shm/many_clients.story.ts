@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { IS_SOAK } from "../../lib/base/testing/mod.ts";
-import { SHARED_BYTES_MAX } from "../../lib/shm/mod.ts";
 import { MOVE_AFTER_FRAMES } from "../../lib/shm/link/transport_upgrade_driver.ts";
+import { SHARED_BYTES_MAX } from "../../lib/shm/memory/memory_budget.ts";
 import { until } from "../harness/mod.ts";
 import {
   descriptorsOf,

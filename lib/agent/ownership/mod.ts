@@ -30,4 +30,4 @@
  * of node, fault or command is a row in the tables of `testing/fault_storm.ts`. `CELL_SEED` replays one storm.
  */
 export { Ownership } from "./ownership.ts";
-export type { Copy, LoneFences, ServiceLeases } from "./ports.ts";
+export type { Copy, LoneFences } from "./ports.ts";

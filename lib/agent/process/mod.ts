@@ -30,7 +30,7 @@ export { countProcesses, type HeldPort, heldPorts } from "./instance_listening_p
 export { awaitDrain, findOrphans, killOrphans } from "./orphans.ts";
 export { reapInheritedChildren } from "./inherited_children.ts";
 export { logFailure } from "./log_failure.ts";
-export { ping, type Pong, statsOf } from "./ping.ts";
+export { ping, statsOf } from "./ping.ts";
 export { makeExpendable, ProcessManager } from "./process_manager.ts";
 export { isRunning, mayBeWorkerOf } from "./process_scan.ts";
 export { processEntry } from "../../host/sys/mod.ts";

@@ -1,6 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
 import {
-  createAuthority,
   createCredentials,
   createInstanceKey,
   createKeyPair,
@@ -8,6 +7,7 @@ import {
   NodeIdentity,
 } from "../../net/identity/mod.ts";
 import { CellError, MINUTE, Notifier } from "../../base/mod.ts";
+import { createAuthority } from "../../net/identity/authority.ts";
 import { type CredentialsIssuer, issueCredentials } from "./issue_process_credentials.ts";
 
 const trusted = { identify: (service: string, instance: string) => ({ service, instance }) };

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { eachAtTime } from "../../base/testing/mod.ts";
+import { createAuthority } from "../../net/identity/authority.ts";
 import {
   type AdoptedIdentity,
   type Authority,
-  createAuthority,
   createKeyPair,
   createNodeRequest,
   NODE_LIFETIME_MS,

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
 import { catalogPayload, keyPayload, readPayload, revocationPayload } from "./broadcast_payload.ts";
 import { decodeHello, encodeHello } from "./bootstrap/hello_payload.ts";
-import { createClusterKey } from "./encryption/mod.ts";
+import { createClusterKey } from "./encryption/cluster_key.ts";
 
 test("broadcasts are read as they were written; that of a key has not the key", () => {
   expect(readPayload(catalogPayload(new Uint8Array([1, 2])))).toEqual({

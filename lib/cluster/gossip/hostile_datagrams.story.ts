@@ -1,16 +1,10 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
+import { createClusterKey } from "./encryption/cluster_key.ts";
+import { DATAGRAM_BYTES_MAX } from "./encryption/datagram_format.ts";
 import { decodeKeys } from "./keys/key_rotation_policy.ts";
-import {
-  createClusterKey,
-  DATAGRAM_BYTES_MAX,
-  DatagramKind,
-  DatagramSeal,
-  KeyRing,
-  type Refusal,
-  SENDER_BURST_MAX,
-  SENDER_RATE_MAX,
-} from "./encryption/mod.ts";
+import { DatagramKind, DatagramSeal, KeyRing, type Refusal } from "./encryption/mod.ts";
+import { SENDER_BURST_MAX, SENDER_RATE_MAX } from "./encryption/sender_replay_table.ts";
 import { HELLO_ENTRY } from "./testing/sample_catalog_entry.ts";
 import { hasMulticast, TEST_MULTICAST } from "./testing/has_multicast.ts";
 import { clockOff, FAST, livingOf, TestCluster, type TestNode } from "./testing/test_cluster.ts";

@@ -2,14 +2,8 @@ import { expect, test } from "bun:test";
 import * as path from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
-import {
-  type Authority,
-  createAuthority,
-  createKeyPair,
-  createNodeRequest,
-  nodeIdOf,
-  parseToken,
-} from "../../net/identity/mod.ts";
+import { createAuthority } from "../../net/identity/authority.ts";
+import { type Authority, createKeyPair, createNodeRequest, nodeIdOf, parseToken } from "../../net/identity/mod.ts";
 import { ClusterFile } from "../persistence/cluster_file.ts";
 import { Admission, type AdmissionOptions, ARRIVAL_MS_MAX } from "./admission.ts";
 import { Tokens } from "./tokens.ts";

@@ -1,17 +1,11 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import {
-  createAuthority,
-  createKeyPair,
-  createNodeRequest,
-  NodeIdentity,
-  nodeIdOf,
-  parseToken,
-} from "../../net/identity/mod.ts";
+import { createKeyPair, createNodeRequest, NodeIdentity, nodeIdOf, parseToken } from "../../net/identity/mod.ts";
 import { type AdmissionContext, admit } from "./admit_node.ts";
 import { ClusterFile } from "../persistence/cluster_file.ts";
 import { Tokens } from "./tokens.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
+import { createAuthority } from "../../net/identity/authority.ts";
 
 let folder: string;
 

@@ -2,9 +2,9 @@ import { expect, test } from "bun:test";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { CellError, MINUTE, RTT_MS_MAX } from "../../base/mod.ts";
 import { eachAtTime } from "../../base/testing/mod.ts";
+import { createAuthority } from "../../net/identity/authority.ts";
 import {
   type Authority,
-  createAuthority,
   createToken,
   type JoinToken,
   nodeIdOf,

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { createAuthority, createKeyPair, createNodeRequest, NodeIdentity, nodeIdOf } from "../../net/identity/mod.ts";
+import { createAuthority } from "../../net/identity/authority.ts";
+import { createKeyPair, createNodeRequest, NodeIdentity, nodeIdOf } from "../../net/identity/mod.ts";
 import { renewCertificate } from "./grant_certificate_renewal.ts";
 
 const key = createKeyPair();

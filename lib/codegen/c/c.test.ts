@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { finishSchema, type SchemaDraft } from "../../schema/mod.ts";
+import type { SchemaDraft } from "../../schema/document/fingerprint.ts";
+import { finishSchema } from "../../schema/mod.ts";
 import * as t from "../../schema/testing/type_builders.ts";
 import { generateClient } from "../generate_client.ts";
 import { c } from "./mod.ts";

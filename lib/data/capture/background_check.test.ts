@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { FileTable } from "../changes/mod.ts";
-import { WriteLogWriter } from "../intercept/mod.ts";
+import { WriteLogWriter } from "../intercept/write_log.ts";
 import { BackgroundCheck } from "./background_check.ts";
 import { IDLE_FILES_MAX } from "./file_access.ts";
 import { FolderReader } from "./folder_reader.ts";

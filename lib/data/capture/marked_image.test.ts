@@ -3,8 +3,9 @@ import { fstatSync, ftruncateSync, readdirSync, readlinkSync, renameSync, writeS
 import { holdsWithin, MINUTE, orElse, SECOND } from "../../base/mod.ts";
 import { type FileCall, incarnationOf, UNKNOWN_WRITE } from "../../host/sys/file_calls/mod.ts";
 import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
-import { RECORDS, WriteLogWriter } from "../intercept/mod.ts";
+import { RECORDS } from "../intercept/mod.ts";
 import { inLongRun } from "../../base/testing/mod.ts";
+import { WriteLogWriter } from "../intercept/write_log.ts";
 import { MarkedImage } from "./marked_image.ts";
 import { CapturedFolder, type TestCopy } from "./testing/captured_folder.ts";
 import { WriteLogs } from "./write_logs.ts";

@@ -3,7 +3,7 @@ import { fstatSync, truncateSync, writeSync } from "node:fs";
 import { MIB } from "../../base/mod.ts";
 import { incarnationOf } from "../../host/sys/file_calls/mod.ts";
 import { PLAIN_BLOCK_BYTES as BLOCK } from "../changes/mod.ts";
-import { WriteLogWriter } from "../intercept/mod.ts";
+import { WriteLogWriter } from "../intercept/write_log.ts";
 import { BackgroundCheck } from "./background_check.ts";
 import { FileImage } from "./file_image.ts";
 import { REREAD_BYTES_MAX } from "./outside_mappings.ts";

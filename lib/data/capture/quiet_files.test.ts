@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
 import { incarnationOf } from "../../host/sys/file_calls/mod.ts";
 import { FileTable, scanFolder } from "../changes/mod.ts";
-import { WriteLogWriter } from "../intercept/mod.ts";
+import { WriteLogWriter } from "../intercept/write_log.ts";
 import { CLOCK_TICK_MS } from "../watch/mod.ts";
 import { BackgroundCheck } from "./background_check.ts";
 import { FolderReader } from "./folder_reader.ts";

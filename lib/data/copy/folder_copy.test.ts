@@ -23,7 +23,8 @@ import {
   scanFolder,
   type TableEntry,
 } from "../changes/mod.ts";
-import { type CopyState, SPANS_MAX } from "../replication/mod.ts";
+import type { CopyState } from "../replication/mod.ts";
+import { SPANS_MAX } from "../replication/sent_log.ts";
 import { FolderCopy } from "./folder_copy.ts";
 import type { Takeover } from "./forks.ts";
 import { FormerOwner } from "./former_owner.ts";

@@ -38,4 +38,4 @@ export { Interceptor, type InterceptorPorts } from "./interceptor.ts";
 export { runLauncher } from "./launcher.ts";
 export { removePidFiles } from "./pid_files.ts";
 export { SynchronousWrites } from "./synchronous_writes.ts";
-export { DISK_FULL, LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader, WriteLogWriter } from "./write_log.ts";
+export { DISK_FULL, LOG_SUFFIX, type LogRecord, RECORDS, WriteLogReader } from "./write_log.ts";

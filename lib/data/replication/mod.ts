@@ -60,10 +60,8 @@ export {
   type OwnerRecord,
   type Position,
   type Span,
-  type StoredRecord,
 } from "./owner_record.ts";
 export type { Owner } from "./owner.ts";
 export type * from "./ports.ts";
 export { Replica } from "./replica.ts";
 export { reservationOf } from "./reservation.ts";
-export { SPANS_MAX } from "./sent_log.ts";

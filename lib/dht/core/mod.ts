@@ -33,7 +33,6 @@ export {
   itemFields,
   type MutableItem,
   nextSeq,
-  SEQ_MAX,
   signedBytes,
   targetOf,
   VALUE_BYTES_MAX,

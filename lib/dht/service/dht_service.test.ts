@@ -7,17 +7,8 @@ import { eachInFolder, inLongRun, rejection } from "../../base/testing/mod.ts";
 import { createKeyPair, keyPairOfSeed, privateKeyPem } from "../../net/identity/mod.ts";
 import { openDatagramSocket } from "../../net/udp/mod.ts";
 import { Random } from "../../base/sim/mod.ts";
-import {
-  decodeKrpc,
-  encodeQuery,
-  itemFields,
-  portOf,
-  SEQ_MAX,
-  stringAt,
-  targetOf,
-  toBinary,
-  toBytes,
-} from "../core/mod.ts";
+import { SEQ_MAX } from "../core/dht_item.ts";
+import { decodeKrpc, encodeQuery, itemFields, portOf, stringAt, targetOf, toBinary, toBytes } from "../core/mod.ts";
 import { encodeRefusal } from "../core/krpc.ts";
 import { mutatePacket } from "../core/testing/mutate_packet.ts";
 import { CRYPTOGRAPHY, signItem } from "../network/item_signing.ts";

@@ -25,7 +25,6 @@
  * - While all nodes know and reach each other, the whole cluster runs one event of a key at a time.
  */
 export type { Job } from "./backlog.ts";
-export type { Demand } from "./demand.ts";
 export { type BacklogCounts, EventCore, jobsFor } from "./event_core.ts";
 export type { EventHost, EventJournal, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
 export * from "./event_limits.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SEALED_FILE_BYTES_MAX } from "../../cluster/mod.ts";
+import { SEALED_FILE_BYTES_MAX } from "../../cluster/peer_api/peer_methods.ts";
 import { ENVIRONMENT_BYTES_MAX } from "../../package/format/package_limits.ts";
 import { Envelope, type Reader, READERS_MAX } from "./secret_envelope.ts";
 import { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";

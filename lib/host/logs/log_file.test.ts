@@ -14,7 +14,9 @@ import {
 import { KIB, MIB } from "../../base/mod.ts";
 import { eachAtTime } from "../../base/testing/mod.ts";
 import { logsDirectory } from "../home/mod.ts";
-import { appendSystemLine, LINE_BYTES_MAX, LOG_BYTES_MAX, LogFile } from "./mod.ts";
+import { LOG_BYTES_MAX } from "./log_file.ts";
+import { LINE_BYTES_MAX } from "./log_line.ts";
+import { appendSystemLine, LogFile } from "./mod.ts";
 import { TemporaryHome } from "./testing/temporary_home.ts";
 
 const AT = Date.UTC(2026, 10, 21, 12, 0, 0, 123);

@@ -40,8 +40,8 @@
  * Compression: a log is already limited to 8 MiB per instance.
  */
 export { followLogs } from "./follow_logs.ts";
-export { LOG_BYTES_MAX, LogFile } from "./log_file.ts";
-export { isRequestId, LINE_BYTES_MAX, type LogLine, REQUEST_ID_LENGTH } from "./log_line.ts";
+export { LogFile } from "./log_file.ts";
+export { isRequestId, type LogLine, REQUEST_ID_LENGTH } from "./log_line.ts";
 export {
   accessLogName,
   ALL_SERVICES,

@@ -4,10 +4,10 @@ import { loggedInstances } from "./log_paths.ts";
 import { KIB } from "../../base/mod.ts";
 import { eachAtTime } from "../../base/testing/mod.ts";
 import { logsDirectory } from "../home/mod.ts";
+import { LINE_BYTES_MAX } from "./log_line.ts";
 import {
   followLogs,
   lastLines,
-  LINE_BYTES_MAX,
   LINES_MAX,
   LogFile,
   loggedServices,

@@ -10,4 +10,4 @@
  * **Turned down.** Looking for the daemon among the processes: linuxserver.io's images start none without root. Making every
  * such image root: its entrypoint may then try to become another user for ever.
  */
-export { type CronSubject, needsRootForCron, withCronUser } from "./needs_root.ts";
+export { needsRootForCron, withCronUser } from "./needs_root.ts";

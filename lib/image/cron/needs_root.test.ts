@@ -3,7 +3,8 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { READS_MAX } from "./image_files.ts";
-import { type CronSubject, needsRootForCron, withCronUser } from "./mod.ts";
+import { needsRootForCron, withCronUser } from "./mod.ts";
+import type { CronSubject } from "./needs_root.ts";
 
 let folder: string;
 eachInFolder((made) => folder = made);

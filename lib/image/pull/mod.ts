@@ -8,5 +8,4 @@
  */
 export { servePull } from "./pull_child.ts";
 export { downloadImage, pullImage, type PullOptions } from "./pull_image.ts";
-export type { PullProgress } from "./progress.ts";
 export { resolveImage } from "./resolve_image.ts";

@@ -7,7 +7,8 @@ import { PLATFORMS } from "../format/mod.ts";
 import { openLocalImage } from "../sources/mod.ts";
 import { blobPath, hasBlob, pruneImages, unpackedImage } from "../store/mod.ts";
 import { blobFile, MockRegistry, writeLayout } from "../testing/mod.ts";
-import { downloadImage, pullImage, type PullProgress, resolveImage } from "./mod.ts";
+import { downloadImage, pullImage, resolveImage } from "./mod.ts";
+import type { PullProgress } from "./progress.ts";
 
 const LAYERS = [[{ path: "a", content: "one" }, { path: "b" }], [{ path: ".wh.b" }]];
 let folder: string;

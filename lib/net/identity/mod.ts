@@ -84,7 +84,7 @@
  * which begins with 0x30. The size of untrusted input is checked before parsing, and no parser recurses.
  */
 export { alertError, alertOfErrorCode } from "./tls_alert.ts";
-export { Authority, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
+export { Authority, NODE_LIFETIME_MS } from "./authority.ts";
 export { type Certificate, readCertificate } from "./certificate_parser.ts";
 export { createCredentials, createInstanceKey, type Credentials } from "./instance_credentials.ts";
 export type { Identity, VerifiedIdentity } from "./identity_uri.ts";
@@ -98,7 +98,6 @@ export {
   readPrivateKey,
   SIGNATURE_BYTES,
   signRaw,
-  verifyRaw,
 } from "./key_pair.ts";
 export { readKeyFile } from "./read_key_file.ts";
 export { INSTANCE_LIFETIME_MS, NodeIdentity, verifyNodeSignature } from "./node_identity.ts";

@@ -21,17 +21,8 @@
  * `destroy` or `close`. `committedBytes - queuedBytes` never counts a byte that the kernel did not accept.
  */
 export * from "./link.ts";
-export {
-  ANSWERED_STAGGER_MS,
-  CANDIDATES_MAX,
-  type Dial,
-  type DialCandidate,
-  STAGGER_MS,
-  staggeredDial,
-  type StaggeredDialOptions,
-  tlsFirst,
-} from "./staggered_dial.ts";
-export { lost, STALL_MS, type Stallable, StallWatch } from "./stall_watch.ts";
+export { type Dial, type DialCandidate, staggeredDial, tlsFirst } from "./staggered_dial.ts";
+export { lost, type Stallable, StallWatch } from "./stall_watch.ts";
 export * from "./stream_link.ts";
 export { countStreamGarbage } from "./stream_garbage.ts";
 export { type OpenTunnel, tunnelLink } from "./tunnel_link.ts";

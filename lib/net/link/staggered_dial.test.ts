@@ -1,16 +1,14 @@
 import { afterEach, expect, mock, spyOn, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import { rejection, settled } from "../../base/testing/mod.ts";
+import { type DialCandidate, staggeredDial, tlsFirst } from "../mod.ts";
 import {
   ANSWERED_STAGGER_MS,
   CANDIDATES_MAX,
-  type DialCandidate,
   STAGGER_MS,
-  staggeredDial,
   type StaggeredDialOptions,
-  tlsFirst,
-} from "../mod.ts";
-import { TLS_HEAD_START_MS } from "./staggered_dial.ts";
+  TLS_HEAD_START_MS,
+} from "./staggered_dial.ts";
 
 afterEach(() => mock.restore());
 

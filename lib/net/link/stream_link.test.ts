@@ -2,9 +2,10 @@ import { afterEach, expect, jest, test } from "bun:test";
 import { memoryLinks } from "../testing/memory_links.ts";
 import { type CellError, GrowableBuffer, KIB, MIB } from "../../base/mod.ts";
 import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind } from "../wire/mod.ts";
-import { CLOSE_LINGER_MS, type Link, STALL_MS, StreamLink, type StreamLinkOptions } from "../mod.ts";
+import { CLOSE_LINGER_MS, type Link, StreamLink, type StreamLinkOptions } from "../mod.ts";
 import type { ByteStream } from "./stream_link.ts";
 import { pollUntil } from "../testing/poll_until.ts";
+import { STALL_MS } from "./stall_watch.ts";
 
 afterEach(() => void jest.useRealTimers());
 

@@ -5,7 +5,7 @@ import { proveIdentity } from "../identity/mod.ts";
 import { encodeIntroduction, INTRODUCTION_BYTES_MAX, IntroductionKind } from "./identity_introduction.ts";
 import { Flood } from "../testing/handshake_flood.ts";
 import { pollUntil } from "../testing/poll_until.ts";
-import { DEFAULT_QUIC_OPTIONS } from "./mod.ts";
+import { DEFAULT_QUIC_OPTIONS } from "./quic_options.ts";
 import { EchoClient, QuicWorld, RawClient, send, until } from "./testing/mod.ts";
 
 afterEach(() => void jest.useRealTimers());

@@ -75,7 +75,5 @@
  * attempt ends within its timeout.
  */
 export { dialQuic } from "./dial_quic.ts";
-export type { DialQuicOptions } from "./outbound_handshake.ts";
 export { listenQuic, type ListenQuicOptions, type QuicListener } from "./listen_quic.ts";
-export { DEFAULT_QUIC_OPTIONS } from "./quic_options.ts";
-export { closeQuicLinks, closeQuicLinksOf, type QuicLink } from "./quic_link.ts";
+export { closeQuicLinks, closeQuicLinksOf } from "./quic_link.ts";

@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
 import { soakSize } from "../../base/testing/mod.ts";
 import { Random } from "../../base/sim/mod.ts";
-import { type Demotion, draftDemotion, type RootList, type Statement } from "./mod.ts";
+import { draftDemotion, type RootList, type Statement } from "./mod.ts";
+import type { Demotion } from "./statement_types.ts";
 import { contentOf, demotion, forged, grant, listOf, tell, vote } from "./testing/statements.ts";
 
 const SEEDS = soakSize(300, 20_000);

@@ -31,11 +31,4 @@
  */
 export * from "./root_list.ts";
 export { ballotOf, type DemotionDraft, draftDemotion } from "./demotion_draft.ts";
-export {
-  type Demotion,
-  type Grant,
-  type RootId,
-  type Statement,
-  type Vote,
-  VOTE_LIFETIME_MS,
-} from "./statement_types.ts";
+export type { Grant, RootId, Statement } from "./statement_types.ts";

@@ -7,8 +7,8 @@ import {
   MEMBERS_GRACE_MS,
   type RootList,
   ROOTS_MAX,
-  VOTE_LIFETIME_MS,
 } from "./mod.ts";
+import { VOTE_LIFETIME_MS } from "./statement_types.ts";
 import { contentOf, demotion, forged, grant, listOf, tell, vote } from "./testing/statements.ts";
 
 /** ann promoted bob and cid, and bob promoted dan. */

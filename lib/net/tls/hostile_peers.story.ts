@@ -8,10 +8,12 @@ import { formatPem } from "../identity/mod.ts";
 import { CLOSE_LINGER_MS, refusalLogLine } from "../mod.ts";
 import { pollUntil as until } from "../testing/poll_until.ts";
 import { ANONYMOUS_BYTES_MAX, ANONYMOUS_QUEUE_BYTES, HANDSHAKE_BYTES_MAX } from "./inbound_handshake.ts";
-import { DEFAULT_TLS_LIMITS, DIAL_MS, type TlsListener } from "./mod.ts";
+import type { TlsListener } from "./mod.ts";
 import { REPORTS_MAX } from "../identity/refusal_log.ts";
+import { DIAL_MS } from "./dial_tls.ts";
 import { Asker } from "./testing/echo.ts";
 import { TlsWorld } from "./testing/tls_world.ts";
+import { DEFAULT_TLS_LIMITS } from "./unauthenticated_client_limits.ts";
 
 const { handshakeMs, anonymousMs } = DEFAULT_TLS_LIMITS;
 /** A listener that gives a handshake its time and no more. */

@@ -68,13 +68,11 @@
  * error of `dialTls`.
  */
 export { bytePipe } from "./relay_byte_pipe.ts";
-export { DIAL_MS, dialTls, type DialTlsOptions } from "./dial_tls.ts";
-export { DEFAULT_TLS_LIMITS } from "./unauthenticated_client_limits.ts";
+export { dialTls, type DialTlsOptions } from "./dial_tls.ts";
 export { LinkRegistry } from "./revocable_link_registry.ts";
 export { listenTls, type ListenTlsOptions, type TlsListener } from "./listen_tls.ts";
 export type { Expected } from "./outbound_handshake.ts";
-export { PIPE_BYTES } from "./relay_pipe_outbox.ts";
-export { pipeToTcp, RELAY_IDLE_MS } from "./relay_pipe_to_tcp.ts";
+export { pipeToTcp } from "./relay_pipe_to_tcp.ts";
 export type { CredentialsSource } from "./secure_options.ts";
 export { networkOf } from "../link/mod.ts";
 export { portsOf } from "./tcp_tuning.ts";

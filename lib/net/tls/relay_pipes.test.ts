@@ -2,7 +2,9 @@ import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { CellError, KIB, MIB } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { pollUntil as until } from "../testing/poll_until.ts";
-import { bytePipe, PIPE_BYTES, pipeToTcp, RELAY_IDLE_MS } from "./mod.ts";
+import { bytePipe, pipeToTcp } from "./mod.ts";
+import { PIPE_BYTES } from "./relay_pipe_outbox.ts";
+import { RELAY_IDLE_MS } from "./relay_pipe_to_tcp.ts";
 import { Asker } from "./testing/echo.ts";
 import { TlsWorld } from "./testing/tls_world.ts";
 

@@ -4,13 +4,15 @@ import { networkInterfaces } from "node:os";
 import { connect } from "node:tls";
 import { CellError, MINUTE } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
-import { createAuthority, createTrust, INSTANCE_LIFETIME_MS } from "../identity/mod.ts";
+import { createAuthority } from "../identity/authority.ts";
+import { createTrust, INSTANCE_LIFETIME_MS } from "../identity/mod.ts";
 import { admit, instanceOn } from "../identity/testing/certified_nodes.ts";
 import { pollUntil as until } from "../testing/poll_until.ts";
-import { DIAL_MS, LinkRegistry } from "./mod.ts";
+import { LinkRegistry } from "./mod.ts";
 import { Asker } from "./testing/echo.ts";
 import { TlsWorld } from "./testing/tls_world.ts";
 import { refusalLogLine } from "../link/mod.ts";
+import { DIAL_MS } from "./dial_tls.ts";
 
 /** A port of this machine at which nobody listens: it is nobody's to be given, as one that was free a moment ago is. */
 const NOBODYS_PORT = 1;

@@ -20,6 +20,6 @@
  * Turned down: sending through io_uring. The time goes into the kernel's path of each datagram, not into the system
  * call.
  */
-export { DATAGRAM_BYTES_MAX, type DatagramOptions, type DatagramSocket, type UdpKind } from "./datagram_socket.ts";
+export type { DatagramSocket } from "./datagram_socket.ts";
 export { openDatagramSocket } from "./open_datagram_socket.ts";
 export { SecondAddressSockets } from "./second_addresses.ts";

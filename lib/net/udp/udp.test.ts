@@ -3,7 +3,8 @@ import { readdirSync } from "node:fs";
 import { Notifier } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { until } from "../../../test/harness/until.ts";
-import { DATAGRAM_BYTES_MAX, type DatagramOptions, openDatagramSocket, type UdpKind } from "./mod.ts";
+import { DATAGRAM_BYTES_MAX, type DatagramOptions, type UdpKind } from "./datagram_socket.ts";
+import { openDatagramSocket } from "./mod.ts";
 
 const HOST = "127.0.0.1";
 

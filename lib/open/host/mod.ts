@@ -17,7 +17,7 @@
  * network; and copying frames as a bridge does, because the service would then have to distrust their metadata.
  */
 export { FollowedAuthor } from "./followed_author.ts";
-export { hostKey, hostKeyText } from "./host_key.ts";
+export { hostKeyText } from "./host_key.ts";
 export { HostProcess } from "./host_process.ts";
 export { announcedKeyOf, type Offer, openNameOf } from "./offer.ts";
 export { offeredSchema } from "./offered_schema.ts";

@@ -31,7 +31,7 @@ export { packMounts } from "./pack_mounts.ts";
 export { listTreeInputs, packTree } from "./pack_tree.ts";
 export { filesMatching } from "./file_patterns.ts";
 export { gitignoreFilter } from "./folder_files.ts";
-export { databasesNamedIn, isDatabase } from "./database_files.ts";
+export { databasesNamedIn } from "./database_files.ts";
 export { hasLinkOnTheWay } from "./data_paths.ts";
 export type { CodeRequest, PackedCode } from "./packed_code.ts";
 export { ignoredInMount } from "./left_out_files.ts";

@@ -32,6 +32,5 @@
  * because every edit would then need the macro's service.
  */
 export { expand, verifyPins } from "./expand.ts";
-export { type ExpandOptions } from "./expand_options.ts";
 export { type ExpandReport, reportLines } from "./expand_report.ts";
 export { pinsFit } from "./lock_freshness_cache.ts";

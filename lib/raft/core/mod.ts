@@ -92,7 +92,7 @@ export { decodeMessage, encodeMessage } from "./message_codec.ts";
 export { DEFAULTS } from "./options.ts";
 export type { Output } from "./driver_output.ts";
 export { Raft } from "./raft.ts";
-export type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
+export type { Base, SnapshotChunk, SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
 export type { RaftStatus } from "./status.ts";
 export { foundingState, NOTHING_STORED, type StoredState } from "./stored_state.ts";
 export type { Ballot, Write } from "./pending_disk_writes.ts";

@@ -1,17 +1,16 @@
 import { describe, expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import { HAS_PUBLIC_CASES, type PublicCase, readPublicCases } from "../testing/datadriven_test_cases.ts";
+import { changeSimply, enterJoint } from "./configuration_change.ts";
+import { MEMBERS_MAX } from "./membership_limits.ts";
 import {
   type Change,
-  changeSimply,
   type Configuration,
   configurationOf,
   decodeConfiguration,
   EMPTY_CONFIGURATION,
   encodeConfiguration,
-  enterJoint,
   leaveJoint,
-  MEMBERS_MAX,
   membersOf,
   planChange,
 } from "./mod.ts";

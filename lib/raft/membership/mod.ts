@@ -14,8 +14,8 @@
  * Allowing only single-voter changes, as the first version of the thesis proposed, was rejected. Replacing a machine
  * would then pass through a group of even size that a single failure can stop.
  */
-export { type Change, changeSimply, enterJoint, leaveJoint, planChange } from "./configuration_change.ts";
+export { type Change, leaveJoint, planChange } from "./configuration_change.ts";
 export * from "./configuration.ts";
 export { decodeConfiguration, encodeConfiguration } from "./configuration_codec.ts";
-export { MEMBER_ID_BYTES_MAX, MEMBERS_MAX } from "./membership_limits.ts";
+export { MEMBER_ID_BYTES_MAX } from "./membership_limits.ts";
 export { checkMemberId, type MemberId } from "./member_id.ts";

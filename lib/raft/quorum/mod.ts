@@ -10,4 +10,4 @@
  * These functions are pure, and generic in the type of the ids.
  */
 export { quorumReached, quorumVote, type Voters } from "./joint.ts";
-export { majorityReached, majorityVote, type VoteResult } from "./majority.ts";
+export type { VoteResult } from "./majority.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { HAS_PUBLIC_CASES, type PublicCase, readPublicCases } from "../testing/datadriven_test_cases.ts";
-import { majorityReached, majorityVote, quorumReached, quorumVote } from "./mod.ts";
+import { majorityReached, majorityVote } from "./majority.ts";
+import { quorumReached, quorumVote } from "./mod.ts";
 
 const VOTES: Record<string, boolean | undefined> = { y: true, n: false, _: undefined };
 

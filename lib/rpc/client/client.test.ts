@@ -6,7 +6,7 @@ import { CellError } from "../../base/mod.ts";
 import { Flag, Kind, writeGoaway } from "../../net/wire/mod.ts";
 import { ManualTimers } from "../testing/manual_timers.ts";
 import { KeepAlive } from "../connection/keep_alive.ts";
-import { type ClientOptions, createClient, createServer, DEFAULT_LIMITS, type RpcClient } from "../mod.ts";
+import { createClient, createServer, DEFAULT_LIMITS, type RpcClient } from "../mod.ts";
 import { RawPeer } from "../testing/raw_peer.ts";
 import {
   BYTES,
@@ -26,6 +26,7 @@ import {
   VOID,
 } from "../testing/test_service.ts";
 import { takeLinks, testOverTransports } from "../testing/test_transports.ts";
+import type { ClientOptions } from "./client.ts";
 
 const ADD = unary([NUMBER, NUMBER], NUMBER, (a: number, b: number) => a + b);
 const METHODS = {

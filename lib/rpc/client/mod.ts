@@ -8,7 +8,7 @@
  * runs while a frame is being read or written is refused.
  */
 export type { CallObserver, FailedCall, RunningCall } from "./call_observer.ts";
-export { type ClientOptions, createClient, type RpcClient } from "./client.ts";
+export { createClient, type RpcClient } from "./client.ts";
 export { isNewerCall } from "./connection.ts";
 export type { Fallback } from "./pending_call.ts";
 export type { CallOptions } from "./call_options.ts";

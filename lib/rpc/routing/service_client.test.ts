@@ -3,7 +3,7 @@ import { eachWithSeededRandom, rejection, thrownBy } from "../../base/testing/mo
 import { currentCall } from "../mod.ts";
 import { until } from "../../../test/harness/until.ts";
 import { FAILURES_TO_OPEN } from "./core/circuit_breaker.ts";
-import { SUBSET_DEFAULT } from "./core/mod.ts";
+import { SUBSET_DEFAULT } from "./core/subset.ts";
 import { ServiceClient } from "./service_client.ts";
 import { tally, TestFleet } from "./testing/test_fleet.ts";
 import type { ReleaseAffinity } from "./release_affinity.ts";

@@ -13,5 +13,5 @@ export { currentCall, detached, markHealthCheck, openCall } from "./call_context
 export type { ProcessOrigin } from "./caller_identity.ts";
 export type { Handler, HandlerOptions } from "./served_method.ts";
 export { createServer, type RpcServer } from "./server.ts";
-export type { ServerLogEntry, ServerOptions } from "./server_options.ts";
+export type { ServerLogEntry } from "./server_options.ts";
 export { StrangerQuota } from "./stranger_quota.ts";

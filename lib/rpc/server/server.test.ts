@@ -2,17 +2,10 @@ import { encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { CellError } from "../../base/mod.ts";
-import { STALL_MS } from "../../net/mod.ts";
+import { STALL_MS } from "../../net/link/stall_watch.ts";
 import { Flag, Kind } from "../../net/wire/mod.ts";
 import { ManualTimers } from "../testing/manual_timers.ts";
-import {
-  createServer,
-  DEFAULT_LIMITS,
-  markHealthCheck,
-  type RpcServer,
-  type ServerLogEntry,
-  type ServerOptions,
-} from "../mod.ts";
+import { createServer, DEFAULT_LIMITS, markHealthCheck, type RpcServer, type ServerLogEntry } from "../mod.ts";
 import { RawPeer } from "../testing/raw_peer.ts";
 import {
   BYTES,
@@ -31,6 +24,7 @@ import {
   VOID,
 } from "../testing/test_service.ts";
 import { takeLinks, testOverTransports } from "../testing/test_transports.ts";
+import type { ServerOptions } from "./server_options.ts";
 
 interface Served {
   server: RpcServer;

@@ -3,7 +3,8 @@ import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { CellError } from "../../base/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import { CALLERS_MAX, CallerStatsTable } from "./caller_stats.ts";
-import { createClient, createServer, type RpcClient, type ServerOptions } from "../mod.ts";
+import { createClient, createServer, type RpcClient } from "../mod.ts";
+import type { ServerOptions } from "../server/server_options.ts";
 import { NUMBER, serviceOf, streaming, unary, VOID } from "../testing/test_service.ts";
 
 const SERVICE = serviceOf({

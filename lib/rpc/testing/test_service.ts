@@ -1,7 +1,7 @@
 import { finishSchema, type Method, type Schema, type Type } from "../../schema/mod.ts";
 import type { Link } from "../../net/mod.ts";
+import type { ClientOptions } from "../client/client.ts";
 import {
-  type ClientOptions,
   createClient,
   createServer,
   type Handler,
@@ -9,9 +9,9 @@ import {
   type RpcClient,
   type RpcServer,
   type ServerLogEntry,
-  type ServerOptions,
 } from "../mod.ts";
 import type { DeadlineQueue, Timed } from "../connection/deadline_queue.ts";
+import type { ServerOptions } from "../server/server_options.ts";
 import { takeLinks } from "./test_transports.ts";
 
 /** A service for tests, written as data: what a method takes and gives, and its function. */

@@ -18,6 +18,6 @@
  */
 export { BIGINT_RANGES, INTEGER_RANGES } from "./check_schema.ts";
 export { fail, namesOf, record } from "./field_parsers.ts";
-export { canonicalMethod, finishSchema, type SchemaDraft, sortedByName } from "./fingerprint.ts";
+export { canonicalMethod, finishSchema, sortedByName } from "./fingerprint.ts";
 export { parseMethod, parseSchema } from "./parse_schema.ts";
 export { positionsOf } from "./positions.ts";

@@ -8,7 +8,7 @@
  * Turned down: running the code to ask it, which gives a deploy side effects; and options in `cell.toml`, where nothing
  * would check `shardBy` against the type.
  */
-export { cronProblem, type CronRule, nextOccurrenceMs } from "./cron.ts";
+export { cronProblem, nextOccurrenceMs } from "./cron.ts";
 export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";
 export * from "./service_events.ts";
 export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_options.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { InstanceLoad, InstanceStatus } from "../agent_api/mod.ts";
 import type { ServerStats } from "../../rpc/mod.ts";
-import type { Instance } from "../mod.ts";
+import type { Instance } from "../discovery/list_instances.ts";
 import { withRatesUntil } from "./measured_rates.ts";
 import { mergeProcesses } from "./service_processes.ts";
 

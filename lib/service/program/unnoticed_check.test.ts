@@ -1,6 +1,7 @@
 import { expect, mock, test } from "bun:test";
 import { holdsWithin, SECOND } from "../../base/mod.ts";
-import { acceptQueueAt, acceptQueueInProc } from "../../host/sys/tcp_clients/mod.ts";
+import { acceptQueueInProc } from "../../host/sys/tcp_clients/client_socket.ts";
+import { acceptQueueAt } from "../../host/sys/tcp_clients/mod.ts";
 import { connectToPort } from "../tcp/mod.ts";
 import { HOST } from "./program_port.ts";
 import { unnoticedCheck } from "./unnoticed_check.ts";

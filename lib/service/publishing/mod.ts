@@ -16,7 +16,7 @@ export {
 } from "./event_compatibility.ts";
 export { publishError } from "./event_outbox.ts";
 export { assertEventName, EventPublisher, newEventId, PUBLISHING } from "./event_publisher.ts";
-export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event_types.ts";
+export { type KnownEvent, type Party, readParties } from "./known_event_types.ts";
 export { registerEvents, warnOfIncompatibleEvents } from "./register_events.ts";
 export { publishEvent, sendEventsThrough } from "./publish_event.ts";
 export { type Delay, DELAY_MS_MAX, delayOf, durationMsOf } from "./event_delay.ts";

@@ -20,6 +20,6 @@
  * the shared words a few times per lap, and polling an empty ring costs one load.
  */
 export { Marker, RECORD_ALIGNMENT, RECORD_HEADER_BYTES, RING_BYTES_INITIAL, RING_BYTES_MAX, Word } from "./layout.ts";
-export { MemoryBudget, SHARED_BYTES_MAX } from "./memory_budget.ts";
+export { MemoryBudget } from "./memory_budget.ts";
 export * from "./ring_memory.ts";
 export { type RingIndex, Segment } from "./segment.ts";

@@ -23,5 +23,5 @@
  */
 export type { MailedMemory, UpgradeAction } from "./state_machine_action.ts";
 export { ClientUpgrade } from "./client_upgrade.ts";
-export { type MemoryHandle, readUpgrade, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";
+export { readUpgrade, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";
 export { ServerUpgrade } from "./server_upgrade.ts";

@@ -1,7 +1,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type OpenOptions, StateStore } from "../mod.ts";
+import { StateStore } from "../mod.ts";
+import type { OpenOptions } from "../open_database.ts";
 
 /** An empty folder with a place for a state; `using` closes the stores that were opened in it and removes it. */
 export class StateFolder implements Disposable {

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { thrownBy } from "../../base/testing/mod.ts";
-import { CHANGES_MAX } from "./store_limits.ts";
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "./mod.ts";
+import { CHANGES_MAX, KEY_BYTES_MAX } from "./store_limits.ts";
+import { VALUE_BYTES_MAX } from "./mod.ts";
 import { DirectClient, put } from "./testing/direct_client.ts";
 
 // Many of these have hurt users of other stores.

@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
 import { thrownBy } from "../../base/testing/mod.ts";
-import { PAGE_BYTES_MAX } from "./store_limits.ts";
-import { enterQueue, KEY_BYTES_MAX, lockKey, type LockPosition, positionInQueue, VALUE_BYTES_MAX } from "./mod.ts";
+import type { LockPosition } from "./lock_queue.ts";
+import { KEY_BYTES_MAX, PAGE_BYTES_MAX } from "./store_limits.ts";
+import { enterQueue, lockKey, positionInQueue, VALUE_BYTES_MAX } from "./mod.ts";
 import { DirectClient } from "./testing/direct_client.ts";
 
 const PREFIX = "lock/";

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { thrownBy } from "../../base/testing/mod.ts";
-import { type Access, EVERYBODY, type Selection } from "./mod.ts";
+import type { Selection } from "./mod.ts";
+import { type Access, EVERYBODY } from "./permissions.ts";
 import { checkpointBytes, loadStore } from "./testing/checkpoint_bytes.ts";
 import { DirectClient, put } from "./testing/direct_client.ts";
 

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { thrownBy } from "../../base/testing/mod.ts";
-import { type Access, encodeCommand, EVERYBODY, KeyValueStore } from "../kv/mod.ts";
+import { encodeCommand, KeyValueStore } from "../kv/mod.ts";
+import { type Access, EVERYBODY } from "../kv/permissions.ts";
 import { assertAdmin } from "./caller_checks.ts";
 
 test("a rule for the caller counts before one for everybody, also for what concerns the whole store", () => {

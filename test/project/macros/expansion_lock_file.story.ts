@@ -13,7 +13,8 @@ import {
 import { join, relative } from "node:path";
 import { lacksTools, rejection } from "../../../lib/base/testing/mod.ts";
 import { digestOf } from "../../../lib/project/macros/text_digest.ts";
-import { expand, type ExpandOptions, pinsFit, reportLines, verifyPins } from "../../../lib/project/macros/mod.ts";
+import type { ExpandOptions } from "../../../lib/project/macros/expand_options.ts";
+import { expand, pinsFit, reportLines, verifyPins } from "../../../lib/project/macros/mod.ts";
 import { readService } from "../../../lib/schema/typescript/mod.ts";
 import { Machine } from "../../harness/mod.ts";
 

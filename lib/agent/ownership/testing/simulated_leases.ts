@@ -1,6 +1,6 @@
 import { LeaseRenewer, type StoreRequest } from "../../../fleet/exactly_one/lease_renewer.ts";
-import type { ServiceLeases } from "../mod.ts";
 import type { Exemption, LeaseState } from "../../../fleet/core/mod.ts";
+import type { ServiceLeases } from "../ports.ts";
 import type { AgentRun } from "./agent_run.ts";
 import { SERVICE } from "./releases.ts";
 

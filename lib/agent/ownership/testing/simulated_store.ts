@@ -1,6 +1,7 @@
 import type { Timeline } from "../../../base/sim/mod.ts";
 import { type OwnerKey, type StoreReply, type StoreRequest } from "../../../fleet/exactly_one/lease_renewer.ts";
-import type { OwnerRecord, StoredRecord } from "../../../data/replication/mod.ts";
+import type { OwnerRecord } from "../../../data/replication/mod.ts";
+import type { StoredRecord } from "../../../data/replication/owner_record.ts";
 
 /** The service's two keys in a linearizable store. The simulation of `exactly_one` runs the lease on the real Raft. */
 export class SimulatedStore {

@@ -62,4 +62,3 @@ export { Catalog, type Item } from "./catalog.ts";
 export { type CatalogEntry, type Health, LOAD_MAX, type OwnEntry } from "./instance_entry.ts";
 export type { CatalogOptions } from "./catalog_options.ts";
 export { hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
-export type { Refusal } from "./catalog_counters.ts";

@@ -36,16 +36,9 @@
  * changes nothing but a counter. Rejecting it costs one lookup if its key id is unknown, and otherwise one tag check.
  * Every table is bounded.
  */
-export { type ClusterKey, createClusterKey, readKeys, writeKeys } from "./cluster_key.ts";
-export {
-  DATAGRAM_BYTES_MAX,
-  DATAGRAM_OVERHEAD_BYTES,
-  type DatagramHeader,
-  DatagramKind,
-  PAYLOAD_BYTES_MAX,
-} from "./datagram_format.ts";
+export { type ClusterKey, readKeys, writeKeys } from "./cluster_key.ts";
+export { type DatagramHeader, DatagramKind, PAYLOAD_BYTES_MAX } from "./datagram_format.ts";
 export { DatagramSeal, type Refusal, type RefusedDatagram } from "./datagram_seal.ts";
 export { KeyRing, KEYS_MAX } from "./key_ring.ts";
 export { DEFAULT_KEY_RING_OPTIONS, type KeyRingOptions } from "./key_ring_options.ts";
 export { keyIdOf, MESSAGES_PER_KEY_MAX, SEAL_OVERHEAD_BYTES, SealingKey, SECRET_BYTES } from "./sealing_key.ts";
-export { SENDER_BURST_MAX, SENDER_RATE_MAX } from "./sender_replay_table.ts";

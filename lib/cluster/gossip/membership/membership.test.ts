@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND, seededRandom } from "../../../base/mod.ts";
-import { BROADCAST_BYTES_MAX, BROADCASTS_MAX, Membership, RECORD_BYTES_MAX } from "./mod.ts";
-import { GONE_ASKERS } from "./protocol_limits.ts";
+import { Membership } from "./mod.ts";
+import { BROADCAST_BYTES_MAX, BROADCASTS_MAX, GONE_ASKERS, RECORD_BYTES_MAX } from "./protocol_limits.ts";
 import { idOf, readFakeRecord } from "./testing/fake_record.ts";
 import {
   addressOf,

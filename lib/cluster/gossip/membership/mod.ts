@@ -62,15 +62,7 @@
  * Lifeguard's benefit.
  */
 export type { Change, Effect } from "./membership_effect.ts";
-export { BROADCAST_BYTES_MAX, BROADCASTS_MAX, RECORD_BYTES_MAX } from "./protocol_limits.ts";
-export {
-  isLive,
-  type MemberState,
-  type MemberView,
-  type NodeId,
-  type RecordFacts,
-  type RecordReader,
-} from "./member.ts";
+export { isLive, type MemberState, type MemberView, type RecordFacts } from "./member.ts";
 export { Membership } from "./membership.ts";
 export { LAN, LOCAL, type MembershipOptions, WAN } from "./membership_options.ts";
 export { DIGEST_BYTES, STATE_BYTES_MAX } from "./push_pull_state.ts";

@@ -1,9 +1,10 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../../base/mod.ts";
+import { createClusterKey } from "../encryption/cluster_key.ts";
 import { decodeExchange, digestOf, encodeExchange, EXCHANGE_BYTES_MAX } from "./exchange_message.ts";
 import { CALLER_ANSWERS_BURST_MAX, CALLER_ANSWERS_PER_SECOND_MAX } from "./answer_rate_limiter.ts";
 import { Exchanger, type ExchangeState } from "./exchanger.ts";
-import { type ClusterKey, createClusterKey } from "../encryption/mod.ts";
+import type { ClusterKey } from "../encryption/mod.ts";
 
 const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const bytesOf = (words: Iterable<string>) => new TextEncoder().encode([...words].sort().join(" "));

@@ -1,9 +1,10 @@
 /** What sealing, records and gossip at rest cost, in processor time: `bun lib/cluster/gossip/testing/benchmark.ts`. */
 import { SECOND } from "../../../base/mod.ts";
+import { DATAGRAM_OVERHEAD_BYTES } from "../encryption/datagram_format.ts";
 import { LAN } from "../membership/mod.ts";
 import { encodeRecord, type NodeFacts } from "../node_record/node_record.ts";
 import { NodeRecordVerifier } from "../node_record/node_record_verifier.ts";
-import { DATAGRAM_OVERHEAD_BYTES, DatagramKind, DatagramSeal, KeyRing, PAYLOAD_BYTES_MAX } from "../encryption/mod.ts";
+import { DatagramKind, DatagramSeal, KeyRing, PAYLOAD_BYTES_MAX } from "../encryption/mod.ts";
 import { livingOf, TestCluster } from "./test_cluster.ts";
 import { waitUntil } from "./wait_until.ts";
 

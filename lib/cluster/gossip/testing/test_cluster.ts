@@ -1,10 +1,5 @@
-import {
-  createAuthority,
-  createKeyPair,
-  createNodeRequest,
-  NodeIdentity,
-  RevocationSet,
-} from "../../../net/identity/mod.ts";
+import { createAuthority } from "../../../net/identity/authority.ts";
+import { createKeyPair, createNodeRequest, NodeIdentity, RevocationSet } from "../../../net/identity/mod.ts";
 import type { Authority } from "../../../net/identity/mod.ts";
 import { type Change, LOCAL, type MembershipOptions } from "../membership/mod.ts";
 import { GossipNode } from "../gossip_node.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { finishSchema, type Method, type SchemaDraft, type Type } from "../../../schema/mod.ts";
+import type { SchemaDraft } from "../../../schema/document/fingerprint.ts";
+import { finishSchema, type Method, type Type } from "../../../schema/mod.ts";
 import * as t from "../../../schema/testing/type_builders.ts";
 import { generateClient } from "../../generate_client.ts";
 import { embeddedBoundsOf, embeddedC } from "./embedded_client.ts";

@@ -3,5 +3,5 @@
  * of sockets is asked for the connection's addresses: by sock_diag(7), which takes microseconds, else in `/proc/net/tcp`, which
  * takes milliseconds and has no control groups. The same table tells whether a port listens, without a connection.
  */
-export { acceptQueueAt, acceptQueueInProc, type ClientSocket, clientSocketOf } from "./client_socket.ts";
+export { acceptQueueAt, type ClientSocket, clientSocketOf } from "./client_socket.ts";
 export { controlGroupIdOf } from "./control_group_id.ts";

@@ -1,12 +1,6 @@
 import type { CellError } from "../../../base/mod.ts";
-import {
-  type Authority,
-  createAuthority,
-  createTrust,
-  type Credentials,
-  type NodeIdentity,
-  type Trust,
-} from "../mod.ts";
+import { createAuthority } from "../authority.ts";
+import { type Authority, createTrust, type Credentials, type NodeIdentity, type Trust } from "../mod.ts";
 import { admit, instanceOn } from "./certified_nodes.ts";
 
 /** A cluster of two nodes with an instance each: what tests of connections stand on. */

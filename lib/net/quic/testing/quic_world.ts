@@ -2,14 +2,9 @@ import { beginFrame, endFrame, type Frame, Kind } from "../../wire/mod.ts";
 import { type CellError, MINUTE } from "../../../base/mod.ts";
 import { TwoNodes } from "../../identity/testing/two_nodes.ts";
 import type { Link } from "../../mod.ts";
-import {
-  dialQuic,
-  type DialQuicOptions,
-  listenQuic,
-  type ListenQuicOptions,
-  type QuicLink,
-  type QuicListener,
-} from "../mod.ts";
+import { dialQuic, listenQuic, type ListenQuicOptions, type QuicListener } from "../mod.ts";
+import type { DialQuicOptions } from "../outbound_handshake.ts";
+import type { QuicLink } from "../quic_link.ts";
 
 /** A cluster of two nodes with an instance each, and what listens and was refused in a test. */
 export class QuicWorld extends TwoNodes {

@@ -1,5 +1,6 @@
 import { assert } from "../../../base/mod.ts";
-import { type Demotion, draftDemotion, type Grant, type RootId, RootList, type Statement, type Vote } from "../mod.ts";
+import { draftDemotion, type Grant, type RootId, RootList, type Statement } from "../mod.ts";
+import type { Demotion, Vote } from "../statement_types.ts";
 
 const bytes = new Uint8Array(0);
 let serial = 0;

@@ -28,4 +28,4 @@ export type { Outcome } from "./failure_penalty.ts";
 export { RetryBudget } from "./retry_budget.ts";
 export { STRATEGIES, type StrategyName, strategyNamed } from "./strategies/strategy_table.ts";
 export type { StrategyKind } from "./strategies/strategy.ts";
-export { bandOf, rankOf, SUBSET_DEFAULT, SUBSET_MAX, subsetFor, subsetOf } from "./subset.ts";
+export { bandOf, rankOf, SUBSET_MAX, subsetFor, subsetOf } from "./subset.ts";

@@ -1,8 +1,8 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { seededRandom } from "../../../base/mod.ts";
 import { eachOnSteadyClock, inLongRun, rejection, settled } from "../../../base/testing/mod.ts";
+import { SUBSET_DEFAULT } from "../core/subset.ts";
 import { DETOUR_MS_MAX, type PooledConnection } from "./connection.ts";
-import { SUBSET_DEFAULT } from "../core/mod.ts";
 import { retryDecisionWithoutClient } from "../retry/retry_decision.ts";
 import { DIAL_STAGGER_MS } from "./connector.ts";
 import { NEAR_MS_MAX, Pool, REFRESH_MS, SPREAD_AFTER_MS } from "./pool.ts";

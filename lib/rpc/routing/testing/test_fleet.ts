@@ -1,9 +1,10 @@
 import { memoryLinks } from "../../../net/testing/memory_links.ts";
 import { CellError } from "../../../base/mod.ts";
 import type { Link } from "../../../net/mod.ts";
-import { createServer, type RpcServer, type ServerOptions } from "../../mod.ts";
+import { createServer, type RpcServer } from "../../mod.ts";
 import { finishSchema, type Method, type Schema } from "../../../schema/mod.ts";
 import { until } from "../../../../test/harness/until.ts";
+import type { ServerOptions } from "../../server/server_options.ts";
 import type { Directory, Endpoint } from "../service_directory.ts";
 import type { InstanceAdvice } from "../instance_routing_advice.ts";
 import type { ConnectServiceOptions } from "../remote_service_interface.ts";

@@ -1,6 +1,6 @@
 import type { ProcessReading } from "../../agent_api/mod.ts";
-import { countersOf } from "../../mod.ts";
 import type { Durations } from "../../../net/wire/mod.ts";
+import { countersOf } from "../../server/final_counters.ts";
 
 /** The calls of the method `greet` since a process started: by code, then by the upper bound of their bucket. */
 export type FakeCalls = { [code: string]: { [upperMicros: number]: number } };

@@ -1,4 +1,5 @@
-import { type Authority, createAuthority } from "../../../net/identity/mod.ts";
+import { createAuthority } from "../../../net/identity/authority.ts";
+import type { Authority } from "../../../net/identity/mod.ts";
 import { admit } from "../../../net/identity/testing/certified_nodes.ts";
 import { ServiceClient, type TransportChoice } from "../../../rpc/routing/mod.ts";
 import { ClusterDirectory, NetworkDialer } from "../mod.ts";

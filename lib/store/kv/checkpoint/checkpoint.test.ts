@@ -2,7 +2,8 @@ import { expect, test } from "bun:test";
 import { MalformedError } from "../../../base/mod.ts";
 import { thrownBy } from "../../../base/testing/mod.ts";
 import { BLOCK_HEADER_BYTES, checksumOf, FORM } from "./checkpoint_block.ts";
-import { CheckpointLoader, PIECE_BYTES_MAX } from "../mod.ts";
+import { CheckpointLoader } from "../mod.ts";
+import { PIECE_BYTES_MAX } from "../store_limits.ts";
 import { checkpointBytes, loadStore } from "../testing/checkpoint_bytes.ts";
 import { DirectClient } from "../testing/direct_client.ts";
 

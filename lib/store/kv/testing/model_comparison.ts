@@ -1,7 +1,8 @@
 import { expect } from "bun:test";
 import { CellError } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
-import { decodeCommand, encodeCommand, KeyValueStore } from "../mod.ts";
+import { decodeCommand } from "../codec/command_codec.ts";
+import { encodeCommand, KeyValueStore } from "../mod.ts";
 import { checkpointBytes, loadStore } from "./checkpoint_bytes.ts";
 import { compareTexts, ReferenceModel } from "./reference_model.ts";
 import { RandomCommands } from "./random_commands.ts";

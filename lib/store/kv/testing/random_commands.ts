@@ -1,5 +1,6 @@
 import type { Random } from "../../../base/sim/mod.ts";
-import type { Command, Condition, Operation, RangeOptions, Selection } from "../mod.ts";
+import type { Command } from "../command.ts";
+import type { Condition, Operation, RangeOptions, Selection } from "../mod.ts";
 
 /** Few, so that commands meet; some are neighbours in the order of bytes, and not in that of UTF-16. */
 const KEYS = ["a", "a/", "a/b", "a/b\0", "a/c", "a0", "b", "b/é", "c\x7f", "é", "\u{ffff}", "\u{1f600}", "\u{10ffff}"];

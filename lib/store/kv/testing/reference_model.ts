@@ -1,14 +1,5 @@
-import type {
-  Answer,
-  Command,
-  Condition,
-  KeyValue,
-  Operation,
-  RangeOptions,
-  Result,
-  Selection,
-  Transaction,
-} from "../mod.ts";
+import type { Command } from "../command.ts";
+import type { Answer, Condition, KeyValue, Operation, RangeOptions, Result, Selection, Transaction } from "../mod.ts";
 
 /** A key as it is in the model: a plain object that a new value replaces. */
 type Item = KeyValue;

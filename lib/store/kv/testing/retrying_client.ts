@@ -1,7 +1,8 @@
 import { CellError } from "../../../base/mod.ts";
 import type { SimulatedGroup } from "../../../raft/core/testing/simulated_group.ts";
 import type { SimulatedMember } from "../../../raft/core/testing/simulated_member.ts";
-import { type Answer, type Command, encodeCommand, type KeyValueStore } from "../mod.ts";
+import type { Command } from "../command.ts";
+import { type Answer, encodeCommand, type KeyValueStore } from "../mod.ts";
 import type { StoreStateMachine } from "./store_state_machine.ts";
 
 export type StoreGroup = SimulatedGroup<StoreStateMachine>;

@@ -1,4 +1,5 @@
-import type { NodeId, RecordFacts, RecordReader } from "../mod.ts";
+import type { NodeId, RecordReader } from "../member.ts";
+import type { RecordFacts } from "../mod.ts";
 
 const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();

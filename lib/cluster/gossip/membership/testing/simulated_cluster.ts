@@ -7,15 +7,8 @@ import {
   type Skew,
   Timeline,
 } from "../../../../base/sim/mod.ts";
-import {
-  type Change,
-  DIGEST_BYTES,
-  type Effect,
-  isLive,
-  Membership,
-  type MembershipOptions,
-  type NodeId,
-} from "../mod.ts";
+import type { NodeId } from "../member.ts";
+import { type Change, DIGEST_BYTES, type Effect, isLive, Membership, type MembershipOptions } from "../mod.ts";
 import { decodeState, encodeState } from "../push_pull_state.ts";
 import { fakeRecord, idOf, readFakeRecord } from "./fake_record.ts";
 

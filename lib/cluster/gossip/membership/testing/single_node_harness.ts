@@ -1,7 +1,8 @@
 import { seededRandom } from "../../../../base/mod.ts";
+import type { NodeId } from "../member.ts";
 import type { Message } from "../message.ts";
 import { decodePacket, encodeMessage, PACKET_VERSION } from "../packet.ts";
-import { type Change, type Effect, Membership, type MembershipOptions, type NodeId } from "../mod.ts";
+import { type Change, type Effect, Membership, type MembershipOptions } from "../mod.ts";
 import { encodeState, type StateEntry } from "../push_pull_state.ts";
 import { fakeRecord, idOf, readFakeRecord } from "./fake_record.ts";
 
