@@ -29,6 +29,7 @@ const text = (maxLength: number) => ({ kind: "string", maxLength } as const);
 const boolean = { kind: "boolean" } as const;
 const count = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as const;
 const name = text(128);
+const paths = (maxItems: number) => ({ kind: "array", items: text(4 * KIB), maxItems } as const);
 const piece = bytes(256 * KIB);
 const pipe = { name: "bytes", type: piece, stream: true } as const;
 const eventBytes = bytes(12 * MIB);
@@ -278,6 +279,18 @@ export const PEER_METHODS = {
     result: bytes(SEALED_FILE_BYTES_MAX),
     idempotent: true,
     timeoutMs: 5 * SECOND,
+  },
+  /**
+   * Searches a service's folder, and returns the path of one data file, or none. `disposable` replaces the patterns of
+   * the running release, unless it is empty.
+   */
+  dataFiles: {
+    since: "0.5.0",
+    from: "manager",
+    params: [{ name: "service", type: name }, { name: "disposable", type: paths(64) }],
+    result: paths(1),
+    idempotent: true,
+    timeoutMs: 20 * SECOND,
   },
   /**
    * Takes, renews or releases the lease that locks an application for one command. Returns the name of the node through

@@ -3,7 +3,7 @@ import type { KeepRequest } from "../../../service/agent_api/mod.ts";
 import { CellError, counted, programsIn } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import type { DeployPort, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
-import { assertUserServiceName } from "../../../host/home/mod.ts";
+import { assertServiceName, assertUserServiceName } from "../../../host/home/mod.ts";
 import {
   assertDatabasesArrive,
   assertStaysWritable,
@@ -41,7 +41,15 @@ export class DeployChecks implements DeployPort {
     private readonly cluster: Cluster,
     private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver" | "inheritedConditions">,
     private readonly files: ServiceFiles,
-  ) {}
+  ) {
+    cluster.answer({
+      dataFiles: async (_caller, service, disposable) => {
+        assertServiceName(service);
+        const file = await files.find(service, disposable);
+        return file === null ? [] : [file.toWellFormed()];
+      },
+    });
+  }
 
   async inspect(request: KeepRequest): Promise<string> {
     const { service } = request;
@@ -174,7 +182,8 @@ export class DeployChecks implements DeployPort {
   async dataFile(service: string, node?: string, sha256?: string): Promise<string | null> {
     const disposable = sha256 === undefined ? [] : releaseSettings(packageManifest(sha256)).disposable;
     if (node === undefined) return await this.files.find(service, disposable);
-    throw new CellError("UNAVAILABLE", `searching the files of ${service}: only this node can be asked`);
+    const agent = this.cluster.networkFor("asking another node").remoteNodes.agentOf(node);
+    return (await agent.dataFiles(service, [...disposable]))[0] ?? null;
   }
 
   names(): string[] {
