@@ -30,14 +30,14 @@ import type { SshOutcome } from "../upgrade/over_ssh.ts";
 import { upgradeNotes } from "../upgrade/upgrade_notes.ts";
 
 /**
- * `cell __upgrade STEP`: runs one step of a node's upgrade. The agent invokes the steps "build" and "guard", and the
- * shell script of `over_ssh.ts` invokes the others.
+ * `cell __upgrade STEP`: runs one step of a node's upgrade. The agent invokes "build", and "guard", which restarts the agent
+ * with the new binary and restores the previous one on failure. The shell script of `over_ssh.ts` invokes the others.
  */
 export async function main(args: string[], { version }: Program): Promise<void> {
   const [step, file = "", allowsDowngrade] = args;
   try {
     if (step === "build") return await printJson({ version, committedAtMs: sourceCommitTimeMs() } satisfies Build);
-    if (step === "guard") return await guard(file);
+    if (step === "guard") return await upgradeNode(file);
     enterAgentHome(["__upgrade", ...args]);
     if (step === "pid") return await printLines([`${agentPid()}`]);
     if (step === "notes") {
@@ -53,16 +53,6 @@ export async function main(args: string[], { version }: Program): Promise<void> 
     say(toCellError(error).message.replaceAll("\n", ". "));
     process.exitCode = EXIT.failed;
   }
-}
-
-/**
- * Runs the upgrade guard: the process that restarts the agent with the new binary, and restores the previous one on
- * failure. An empty `binary` means that the agent started the guard from the new binary without saving the previous
- * one.
- */
-async function guard(binary: string): Promise<void> {
-  if (binary === "") keepPrevious(process.execPath, agentBinary()?.running ?? process.execPath);
-  await upgradeNode(binary || process.execPath);
 }
 
 async function install(file: string, allowsDowngrade: boolean): Promise<SshOutcome> {

@@ -1,5 +1,5 @@
 import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, answeringMembers, askFleet, askNodes } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes } from "../../lib/service/agent_client/mod.ts";
 import { nameList, SECOND } from "../../lib/base/mod.ts";
 import { type Check, type CheckResult, ok, warn } from "../../lib/doctor/mod.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "../observe/mixed_releases.ts";
@@ -24,7 +24,7 @@ export function fleetChecks(roles: readonly string[]): Check[] {
 async function withFleet(
   examine: (fleet: FleetStatus, agent: AgentClient) => CheckResult | Promise<CheckResult>,
 ): Promise<CheckResult> {
-  const finding = await tryAgent(AGENT_MS_MAX, async (agent) => await examine(await askFleet(agent), agent));
+  const finding = await tryAgent(AGENT_MS_MAX, async (agent) => await examine(await agent.fleet(), agent));
   return finding ?? ok("not checked: no agent of this version answers");
 }
 

@@ -6,13 +6,7 @@ import {
   type NodeStatus,
   shortNodeId,
 } from "../../lib/service/agent_api/mod.ts";
-import {
-  type AgentClient,
-  answeringMembers,
-  askFleet,
-  askNodes,
-  type NodeAnswer,
-} from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes, type NodeAnswer } from "../../lib/service/agent_client/mod.ts";
 import {
   type FindingCode,
   healthOf,
@@ -41,7 +35,7 @@ interface Entry {
  * built-in `roles`, whose code differs between versions of Cell.
  */
 export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<HealthReport> {
-  const [fleet, members] = await Promise.all([askFleet(agent), agent.members()]);
+  const [fleet, members] = await Promise.all([agent.fleet(), agent.members()]);
   const answers = await askNodes(answeringMembers(members), async (remote) => {
     const [findings, status] = await Promise.all([remote.findings(), remote.status()]);
     return { ...status, findings };

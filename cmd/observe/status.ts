@@ -1,6 +1,6 @@
 import { nameList } from "../../lib/base/mod.ts";
 import type { PortRoute } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, askFleet, connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -69,7 +69,7 @@ export function command(): AnyCommand {
 }
 
 async function showFleet(agent: AgentClient, json: true | undefined): Promise<void> {
-  const listed = ofStage(await askFleet(agent));
+  const listed = ofStage(await agent.fleet());
   const fleet = { ...listed, services: await withSpecies(agent, listed.services) };
   const ports = await listedPorts(agent);
   const backup = await askBackup(agent, reportGaps);

@@ -5,9 +5,9 @@ import { type InventoryAgent, InventoryCollector } from "./inventory_collector.t
 
 test("all pages share few questions, and a failed one costs only its own answer", async () => {
   const asked = { data: 0, history: 0 };
-  const tooOld = (): Promise<never> => Promise.reject(new CellError("UNIMPLEMENTED", "no such method"));
+  const refused = (): Promise<never> => Promise.reject(new CellError("PERMISSION_DENIED", "this node is no manager"));
   const agent: InventoryAgent = {
-    usage: tooOld,
+    usage: refused,
     gatewayRequests: () => Promise.reject(new Error("broken")),
     publicNode: () => Promise.resolve(null),
     ownedData: () => (asked.data++, Promise.resolve([])),
@@ -15,7 +15,7 @@ test("all pages share few questions, and a failed one costs only its own answer"
   };
   const lines: string[] = [];
   const collector = new InventoryCollector(
-    ({ isSelf }) => isSelf ? Promise.resolve(agent) : tooOld(),
+    ({ isSelf }) => isSelf ? Promise.resolve(agent) : refused(),
     (line) => lines.push(line),
   );
   const pi = fakeMember("pi");

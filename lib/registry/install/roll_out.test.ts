@@ -43,12 +43,6 @@ test("a name of a later stage that is taken changes no service", async () => {
   expect(lines).toEqual([]);
 });
 
-test("an agent without previews gets the new names first, and then the updates in their order", async () => {
-  const { update, lines } = nodeWith(new CellError("UNIMPLEMENTED", "no such method"));
-  await update(["ledger"], ["tax"], ["shop"]);
-  expect(lines).toEqual(["tax", "ledger", "shop"]);
-});
-
 test("a failure waits for the other trials of its stage, and names those that pass", async () => {
   const { update, lines } = nodeWith(undefined, "ledger");
   await expect(update(["ledger", "shop"], ["front"])).rejects.toThrow("no start");

@@ -1,4 +1,4 @@
-import type { FleetStatus, KeptService, Whereabouts } from "../agent_api/mod.ts";
+import type { KeptService, Whereabouts } from "../agent_api/mod.ts";
 import { answerWithin, CellError, didYouMean, MS } from "../../base/mod.ts";
 import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 
@@ -30,11 +30,6 @@ export async function requireKept(agent: AgentClient, service: string): Promise<
   throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
 }
 
-/** Returns the status of all cluster-managed (kept) services and of the nodes. */
-export function askFleet(agent: AgentClient): Promise<FleetStatus> {
-  return agent.fleet();
-}
-
 /**
  * Returns the cluster-managed (kept) services, or none if the agent does not answer promptly. Use it where the list
  * only improves a message.
@@ -49,8 +44,8 @@ export async function keptNames(agent: AgentClient): Promise<string[]> {
 }
 
 /** Returns the other nodes on which a service is deployed or has files. */
-export async function whereaboutsOf(agent: AgentClient, service: string): Promise<Whereabouts> {
-  return await agent.whereabouts(service);
+export function whereaboutsOf(agent: AgentClient, service: string): Promise<Whereabouts> {
+  return agent.whereabouts(service);
 }
 
 /** Connects to the agent of this node, or of `node`. */

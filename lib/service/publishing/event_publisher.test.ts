@@ -56,13 +56,6 @@ test("events that nobody awaits leave in order, as they were at the call, each w
   expect(stored[0]!.id).toMatch(/^[0-9a-z]{21,22}$/);
 });
 
-test("an agent of an earlier version is named as such", async () => {
-  const call = () => Promise.reject(new CellError("NOT_FOUND", "nucleus has no method eventParties"));
-  expect((await rejection(new EventPublisher({ call }).publish("found", {}))).message).toContain(
-    "cell restart nucleus",
-  );
-});
-
 test("without an agent the error says what to do, and may be retried", async () => {
   const call = () => Promise.reject(new CellError("NOT_FOUND", "there is no service nucleus"));
   expect(await rejection(new EventPublisher({ call }).publish("found", {}))).toMatchObject({

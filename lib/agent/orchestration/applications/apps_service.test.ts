@@ -18,7 +18,7 @@ function importsWith(stored: string[], kept?: string): Promise<ServiceImports[]>
   return new AppsService({ store } as never, { answer() {} } as never, parts as never).serviceImports();
 }
 
-test("a kept service has one row, because Cell 0.2.0 counts each row as a caller", async () => {
+test("a kept service has one row, since each row counts as a caller", async () => {
   const imports = { ledger: ["balance"] };
   const old = samplePackage({ remoteImports: imports });
   const current = samplePackage();
