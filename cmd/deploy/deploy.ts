@@ -11,7 +11,7 @@ import { parseCount } from "../options/parse_count.ts";
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { remoteSession } from "../remote/current_session.ts";
-import { addReleaseOptions, assertKeepable, type DeployFlags } from "./deploy_options.ts";
+import { addReleaseOptions, assertOneCount, type DeployFlags } from "./deploy_options.ts";
 import { deploySource } from "./deploy_source.ts";
 
 const APP_OPTIONS = ["prune", "breaking", "force", "yes", "pull", "observe", "leave-data", "dry-run", "json"];
@@ -40,9 +40,9 @@ export function command(program: Program): AnyCommand {
       ["cell deploy probe.ts --keep every-node", "also on nodes that join later"],
       ["cell deploy hello.ts --canary 5%", "try a release on a few calls first"],
     ],
-    notes: "With --keep the cluster places the replicas, replaces lost ones, and rolls each\n" +
-      "release out node by node; later commands for the name mean the cluster, on any\n" +
-      "node (`cell help guide kept-services`). Passwords belong in `cell secret`.",
+    notes: "A service stays on the node of its first deploy. With --keep the cluster places\n" +
+      "the replicas, and replaces lost ones (`cell help guide placement`). A deploy\n" +
+      "reaches all nodes of the service. Passwords belong in `cell secret`.",
   })
     .argument("<path>")
     .optionsGroup(HEADINGS.app)
@@ -68,7 +68,7 @@ export function command(program: Program): AnyCommand {
       const stray = (["prune", "breaking"] as const).find((option) => given[option]);
       if (stray) throw new UsageError(`--${stray} is for an application, and ${path} has no cell.toml with [app]`);
       const options: DeployFlags = withRoleVariables(given, path, roles);
-      assertKeepable(options);
+      assertOneCount(options);
       const release = { mode: "deploy", source: deploySource(path, roles), name } as const;
       if (typeof release.source !== "string" && options.unsetEnv !== undefined) {
         throw new UsageError(`--unset-env: the options of a deploy replace all earlier ones of ${path}. Leave it out`);

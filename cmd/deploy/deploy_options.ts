@@ -1,17 +1,17 @@
 import { MINUTE, parsePercentage, UsageError } from "../../lib/base/mod.ts";
-import type { ReleaseOptions } from "../../lib/deploy/model/mod.ts";
-import type { TargetOptions } from "../../lib/deploy/targets/mod.ts";
+import type { DeployOptions, ReleaseOptions } from "../../lib/deploy/model/mod.ts";
 import { CELL_KEYS } from "../../lib/package/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
 import { durationWithin } from "../options/duration.ts";
 import type { EnvOptions } from "../options/env_options.ts";
 import { addKeyOptions } from "../options/key_options.ts";
-import { ON_NODE } from "../options/on_node_option.ts";
 import { parseInstances } from "../options/parse_count.ts";
 import { collect } from "../options/repeatable.ts";
 
 /** The options of `cell deploy` and `cell swap`. */
-export interface DeployFlags extends TargetOptions, EnvOptions {
+export interface DeployFlags extends DeployOptions, EnvOptions {
+  /** Another name of `instances`. */
+  replicas?: number;
   json?: true | undefined;
   yes?: true | undefined;
 }
@@ -37,22 +37,15 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command, 
     )
     .option("--dry-run", "only say what would change")
     .option("-d, --detach", "do not wait until it is done")
-    .option("--on <node>", ON_NODE)
+    .option("--on <node>", "run it on this node too; a new service runs only there")
     .option("--json", "print { service, release, action, changes, ... }");
   return command;
 }
 
-/** Throws UsageError for options that contradict `--keep`. */
-export function assertKeepable({ keep, on, instances, replicas }: DeployFlags): void {
-  if (keep === undefined) return;
-  if (on !== undefined) {
-    throw new UsageError(
-      `--keep lets the cluster choose the nodes, --on names one. To keep it there: --where node=${on}`,
-    );
-  }
-  if ((replicas ?? instances) !== undefined) {
-    throw new UsageError("--keep says how many run in the cluster: leave out --instances and --replicas");
-  }
+/** Throws UsageError if more than one option gives the number of instances. */
+export function assertOneCount({ keep, instances, replicas }: DeployFlags): void {
+  if ([keep, instances, replicas].filter((count) => count !== undefined).length < 2) return;
+  throw new UsageError("--keep, --instances and --replicas each say how many run: give one of them");
 }
 
 /** Throws UsageError if `--min`, `--max` and `--instances` contradict each other. */

@@ -2,7 +2,7 @@ import { scopedRelease } from "../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../lib/deploy/consequences/mod.ts";
 import { execute, plan, withImportAdvice } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
-import { chooseTarget, connectToTarget, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
+import { connectToDestination, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
 import { programSettings, publicPortsOf } from "../../lib/package/mod.ts";
 import { firstExample } from "../call/example_call.ts";
 import type { Program } from "../command/command.ts";
@@ -26,13 +26,14 @@ export function deployService(program: Program, named: Release, flags: DeployFla
 
 async function planAndExecute(program: Program, named: Release, flags: DeployFlags): Promise<void> {
   const release = scopedRelease(named);
-  const target = await chooseTarget({ emit: sayEvent }, release, flags);
   const given = { ...flags, ...flags.replicas !== undefined && { instances: flags.replicas } };
   assertBounds(given);
-  const options = { ...given, variables: environmentOf(flags) };
+  const variables = environmentOf(flags);
   // Connect before building, so that a missing agent is reported at once.
-  await using agent = await connectToTarget(target, options);
-  const context = deployContext(program, agent, flags);
+  const { target, on, ...destination } = await connectToDestination({ emit: sayEvent }, release, given);
+  await using agent = destination.agent;
+  const options = { ...given, variables, on };
+  const context = deployContext(program, agent, options);
   await using planned = await plan(context, { release, target }, options);
   const only = planned.services[0]!;
   const { service, species, sha256, events } = only.built;
@@ -46,7 +47,7 @@ async function planAndExecute(program: Program, named: Release, flags: DeployFla
   for await (const event of execute(context, planned)) {
     await context.emit(event);
     wantsExample ||= event.kind === "up-on-node" ||
-      (event.kind === "up-in-cluster" && event.answer.action === "created" && !event.kept.isStopped);
+      (event.kind === "up-in-cluster" && !event.kept.isStopped);
   }
   await sayHowToVisit(context, only, options);
   sayNextRuns(service, events);

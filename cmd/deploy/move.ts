@@ -6,7 +6,7 @@ import { type AnyCommand, createCommand, type Program } from "../command/command
 import { printingContext } from "../deploy_output/print_event.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { untilCopyFails } from "./kept/copy_failure.ts";
+import { untilCopyFails } from "./copy_failure.ts";
 import { printJson } from "../terminal/stdout.ts";
 
 type Node = Pick<Member, "id" | "name">;

@@ -1,9 +1,8 @@
 import { answerWithin, CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
-import { downtimeOf, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
-import { attribute, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
+import { downtimeOf, warnOfNodes, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, runningAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, connectToServiceAgent, runningAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { downtimeNote } from "../deploy_output/downtime_note.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
@@ -14,7 +13,7 @@ import { parseDeployedName } from "../options/service_name.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
-import { restartKept } from "./kept/lifecycle_commands.ts";
+import { changeInstances } from "./change_service.ts";
 import { printJson } from "../terminal/stdout.ts";
 
 /**
@@ -35,7 +34,7 @@ export function command(): AnyCommand {
       ["cell restart nucleus", "the agent executes its binary anew"],
     ],
     notes: "The agent keeps its pid and its workers: this is how a new binary is put to use\n" +
-      "(`cell help guide upgrading`). A kept service restarts on all nodes.",
+      "(`cell help guide upgrading`). A service restarts on all its nodes, or with --on\non one.",
   })
     .argument(
       "<service>",
@@ -60,19 +59,20 @@ export function command(): AnyCommand {
 }
 
 async function restart(service: string, on: string | undefined, detach: true | undefined): Promise<void> {
-  await using agent = await connectToAgent({ node: on });
-  if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
-  if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
-  await sayingWhere(service, on, () => agent.restart(service));
-  await attribute(printingContext(agent), { service });
-  if (detach) return say(`${service}: restarting${onNode(on)}`);
-  const last = await followProgress(printingContext(agent), service);
-  const gap = await downtimeNote(agent, service, await downtimeOf(printingContext(agent), service));
-  say(`${service}: restarted, ${counted(last?.up ?? 0, "instance")} up${onNode(on)}${gap}`);
-  await warnOfPorts(printingContext(agent), service);
+  if (service === NUCLEUS) return await restartAgent(on, detach === true);
+  await using target = await connectToServiceAgent(service, on);
+  const up = await changeInstances(target, { service, change: "restart", on, detach });
+  if (up === undefined) return say(`${service}: restarting${onNode(on)}`);
+  const { agent, kept } = target;
+  const context = printingContext(agent);
+  const after = kept && await agent.kept(service);
+  const gap = await downtimeNote(agent, service, after ? after.gapMs ?? null : await downtimeOf(context, service));
+  say(`${service}: restarted, ${counted(up, "instance")} up${onNode(on)}${gap}`);
+  await (after ? warnOfNodes(context, service, after.holders) : warnOfPorts(context, service));
 }
 
-async function restartAgent(agent: AgentClient, node: string | undefined, detach: boolean): Promise<void> {
+async function restartAgent(node: string | undefined, detach: boolean): Promise<void> {
+  await using agent = await connectToAgent({ node });
   const before = await agent.status();
   const findings = await answerWithin(agent.findings().catch(() => []), FINDINGS_MS_MAX) ?? [];
   await agent.restart(NUCLEUS);

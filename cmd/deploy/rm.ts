@@ -1,8 +1,8 @@
 import { nameList, onNode, SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
 import { removalWarnings } from "../../lib/deploy/consequences/mod.ts";
-import { attribute, decommissionRole, meansCluster, removeKept } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, decommissionRole, removeFromNode, removeKept } from "../../lib/deploy/rollout/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
-import { connectToAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
+import { connectToServiceAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { assertAppOptions, orApp } from "../options/app_options.ts";
@@ -12,7 +12,7 @@ import { appNameOf, isAppOperand } from "../remote/app_operand.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { confirmKeyRemoval, retainOrConfirm } from "./kept/confirm_key_removal.ts";
+import { confirmKeyRemoval, retainOrConfirm } from "./confirm_key_removal.ts";
 import { printJson } from "../terminal/stdout.ts";
 
 /** `cell rm` */
@@ -25,7 +25,7 @@ export function command(program: Program): AnyCommand {
       ["cell rm hello --species a7474d0577529b8c", "one of several"],
       ["cell rm --stage pr-17", "its services, events and keys"],
     ],
-    notes: "A service that the cluster keeps is removed from all nodes.",
+    notes: "It is removed from all its nodes, or with --on from one.",
   })
     .argument("[service]", "a deployed service, or . for this application", orApp(parseDeployedName))
     .option("--species <species>", "only the releases of this species, see `cell status [--all]`", parseSpecies)
@@ -107,9 +107,11 @@ async function remove(
   service: string,
   { species, on, yes, isRetained }: RemoveOptions,
 ): Promise<void> {
-  await using agent = await connectToAgent({ node: on });
+  await using target = await connectToServiceAgent(service, on);
+  const { agent, kept, only } = target;
+  if (only !== undefined && species === undefined) return await removeFromNode(printingContext(agent), service, only);
   if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
-  const isKept = await meansCluster(agent, service, on);
+  const isKept = kept !== null;
   if (species === undefined && isKept) await confirmKeyRemoval(agent, service, yes);
   if (species === undefined && !isRetained) await retainOrConfirm(agent, [service], yes);
   if (isKept) return await removeKept(printingContext(agent), service, species);

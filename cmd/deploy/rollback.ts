@@ -4,7 +4,7 @@ import { beginRollback, type ReleaseHistory, releaseHistory } from "../../lib/de
 import { isServiceName } from "../../lib/host/home/mod.ts";
 import { appFolderAround, isAppFolder } from "../../lib/project/app/mod.ts";
 import type { KeptRelease } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { connectToServiceAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { showRelease } from "../deploy_output/show_release.ts";
@@ -38,7 +38,7 @@ const COLUMNS: readonly Column[] = [
 export function command({ roles }: Program): AnyCommand {
   return createCommand("rollback", {
     description: "Bring back an earlier release under a new number, without losing a call. " +
-      "Cell keeps five releases. A kept service goes back on all nodes at once.",
+      "Cell keeps five releases. A service goes back on all its nodes at once.",
     examples: [
       ["cell rollback hello", "the release before the one that runs"],
       ["cell rollback hello --to 4", "one of those that --list shows"],
@@ -67,8 +67,9 @@ export function command({ roles }: Program): AnyCommand {
         throw new UsageError("--dry-run is for an application. --list shows the releases of a service");
       }
       if (list && to !== undefined) throw new UsageError("--list changes nothing, --to does: give one of them");
-      await using agent = await connectToAgent({ node: options.on });
-      const before = await releaseHistory(agent, service, options.on);
+      await using target = await connectToServiceAgent(service, options.on);
+      const { agent } = target;
+      const before = await releaseHistory(target, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       const { on, yes = false } = options;
       await confirmDiscard(printingContext(agent), [{ service, to, where: before.isKept ? "cluster" : "node" }], yes);

@@ -1,8 +1,13 @@
 import { counted, onNode, onOption, UsageError } from "../../lib/base/mod.ts";
-import { boundsText } from "../../lib/deploy/consequences/mod.ts";
-import { attribute, decommissionRole, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
+import { boundsText, warnOfFiles } from "../../lib/deploy/consequences/mod.ts";
+import { decommissionRole, onNodesText } from "../../lib/deploy/rollout/mod.ts";
 import { STOPPED_NOTE } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
+import {
+  type AgentClient,
+  connectToAgent,
+  connectToServiceAgent,
+  sayingWhere,
+} from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -11,7 +16,8 @@ import { parseDeployedName } from "../options/service_name.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { scaleKept } from "./kept/lifecycle_commands.ts";
+import { warn } from "../terminal/warn.ts";
+import { changeInstances } from "./change_service.ts";
 import { scalingLines } from "./scaling_explanation.ts";
 
 /** `cell scale` */
@@ -25,7 +31,7 @@ export function command(program: Program): AnyCommand {
       ["cell scale hello --auto", "follows its targets in cell.toml again"],
       ["cell scale hello --why", "the load, the target, the last decisions"],
     ],
-    notes: "For a service that the cluster keeps, the count is that of all nodes together.",
+    notes: "The count is that of all nodes together, or with --on that of one node.",
   })
     .argument("<service>", "a deployed service", parseDeployedName)
     .argument("[count]", "how many instances; it ends scaling by load", parseInstances)
@@ -55,17 +61,18 @@ async function scale(
   on: string | undefined,
   detach: true | undefined,
 ): Promise<void> {
-  await using agent = await connectToAgent({ node: on });
-  if (await meansCluster(agent, service, on)) {
-    await scaleKept(agent, service, count, detach);
-    return await tellIfFixed(agent, service, on);
-  }
+  await using target = await connectToServiceAgent(service, on);
+  const { agent, kept } = target;
   // Scaling to zero only stops a role. Its instances will return, so they are not decommissioned.
-  if (count > 0) await decommissionRole(program, agent, service, on, count);
-  await sayingWhere(service, on, () => agent.scale(service, count));
-  await attribute(printingContext(agent), { service });
-  if (!detach) await followProgress(printingContext(agent), service);
-  say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
+  if (kept === null && count > 0) await decommissionRole(program, agent, service, on, count);
+  await changeInstances(target, { service, change: count, on, detach });
+  if (kept?.keep === "every-node") {
+    warn([`${service} no longer runs on every node; cell deploy FILE --keep every-node brings that back`]);
+  }
+  await warnOfFiles(printingContext(agent), service, kept);
+  const after = kept === null || detach || on !== undefined ? null : await agent.kept(service);
+  const where = after === null ? onNode(on) : onNodesText(after, on);
+  say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${where}`);
   await tellIfFixed(agent, service, on);
 }
 

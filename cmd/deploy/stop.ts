@@ -1,14 +1,14 @@
 import { onNode } from "../../lib/base/mod.ts";
-import { attribute, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
-import { connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
+import { lateNodes } from "../../lib/deploy/rollout/mod.ts";
+import { connectToServiceAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
-import { printingContext } from "../deploy_output/print_event.ts";
+import { lateNote } from "../deploy_output/event_lines.ts";
 import { assertAppOptions, orApp } from "../options/app_options.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 import { say } from "../terminal/stderr.ts";
-import { stopKept } from "./kept/lifecycle_commands.ts";
+import { changeInstances } from "./change_service.ts";
 import { printJson } from "../terminal/stdout.ts";
 
 /** `cell stop` */
@@ -22,7 +22,7 @@ export function command(): AnyCommand {
       ["cell scale hello 0", "no instances, but a call starts one"],
       ["cell rm hello", "stop it and remove it"],
     ],
-    notes: "A service that the cluster keeps stops on all nodes.",
+    notes: "It stops on all its nodes, or with --on on one.",
   })
     .argument("<service>", "a deployed service, or . for this application", orApp(parseDeployedName))
     .option("-d, --detach", "do not wait until it is done")
@@ -43,10 +43,10 @@ export function command(): AnyCommand {
 }
 
 async function stop(service: string, on: string | undefined, detach: true | undefined): Promise<void> {
-  await using agent = await connectToAgent({ node: on });
-  if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
-  await sayingWhere(service, on, () => agent.stop(service));
-  await attribute(printingContext(agent), { service });
-  if (!detach) await followProgress(printingContext(agent), service);
-  say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
+  await using target = await connectToServiceAgent(service, on);
+  const { agent, kept, only } = target;
+  await changeInstances(target, { service, change: "stop", on, detach });
+  const late = kept === null || detach ? [] : await lateNodes(agent, kept);
+  const note = lateNote(late.filter((node) => only === undefined || node === only.node));
+  say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}${note}`);
 }

@@ -1,4 +1,4 @@
-import { nameList } from "../../lib/base/mod.ts";
+import { nameList, onNode } from "../../lib/base/mod.ts";
 import type { DeployEvent } from "../../lib/deploy/model/mod.ts";
 import { upText } from "../../lib/deploy/rollout/mod.ts";
 import { type KnownFinding, ruleOf } from "../../lib/service/findings/mod.ts";
@@ -6,7 +6,7 @@ import type { Style } from "../terminal/color.ts";
 import { problemLines } from "../terminal/problem_lines.ts";
 import { schemaChangeLine } from "../terminal/schema_change_line.ts";
 import { orderLines, settingLines } from "./plan_lines.ts";
-import { clusterAcceptedLines, nodeAcceptedLines, upInClusterLine } from "./release_lines.ts";
+import { clusterAcceptedLines, nodeAcceptedLines } from "./release_lines.ts";
 
 /** Returns an event's lines for stderr. */
 export function eventLines(event: DeployEvent, style: Style): string[] {
@@ -33,8 +33,6 @@ export function eventLines(event: DeployEvent, style: Style): string[] {
       return nodeAcceptedLines(event);
     case "cluster-accepted":
       return clusterAcceptedLines(event);
-    case "up-in-cluster":
-      return [upInClusterLine(event, style)];
     case "outside-spread": {
       const fact = `${event.service} also runs on ${event.nodes.join(", ")}, which this deploy does not include: `;
       return [`${style.yellow(fact)}cell rm ${event.service} --on NODE`];
@@ -59,6 +57,7 @@ export function eventLines(event: DeployEvent, style: Style): string[] {
     case "step-ended":
     case "progress":
     case "progress-ended":
+    case "up-in-cluster":
     case "up-on-node":
     case "node-outcome":
     case "release-outcome":
@@ -87,9 +86,9 @@ function restoredLine({ service, release, kept }: DeployEvent<"restored">): stri
   return `${service} is back at release ${release}, ${kept.isStopped ? "stopped" : upText(kept)}${data}`;
 }
 
-function removedLines({ service, species, late, filesOn }: DeployEvent<"removed">): string[] {
+function removedLines({ service, species, node, late, filesOn }: DeployEvent<"removed">): string[] {
   return [
-    `${service}: ${species === undefined ? "" : `species ${species} `}removed from all nodes${lateNote(late)}`,
+    `${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(node)}${lateNote(late)}`,
     ...filesOn.length > 0 ? [`its files stay on ${nameList(filesOn)}, in data/${service}`] : [],
   ];
 }

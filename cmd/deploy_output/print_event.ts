@@ -7,7 +7,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { downtimeNote } from "./downtime_note.ts";
 import { eventLines } from "./event_lines.ts";
-import { besideLines, upOnNodeLine } from "./release_lines.ts";
+import { besideLines, upInClusterLines, upOnNodeLine } from "./release_lines.ts";
 import { outcomeLines } from "./spread_table.ts";
 
 /** The options of a command that decide how it prints events. */
@@ -37,8 +37,13 @@ async function printEvent(agent: AgentClient, event: DeployEvent, { json, on }: 
       return say(
         upOnNodeLine(event, on, stderrStyle()) + await downtimeNote(agent, event.answer.service, event.downtimeMs),
       );
-    case "up-in-cluster":
-      return json ? undefined : sayEvent(event);
+    case "up-in-cluster": {
+      if (json) return;
+      const { service, action } = event.answer;
+      const [line, ...beside] = upInClusterLines(event, on, stderrStyle());
+      const gapMs = action === "swapping" ? event.kept.gapMs ?? null : null;
+      return [line + await downtimeNote(agent, service, gapMs), ...beside].forEach(say);
+    }
     default:
       return sayEvent(event);
   }

@@ -1,6 +1,6 @@
 import { counted, onNode, onOption } from "../../lib/base/mod.ts";
 import type { DeployEvent } from "../../lib/deploy/model/mod.ts";
-import { arrivalText, takeoverText, upText } from "../../lib/deploy/rollout/mod.ts";
+import { arrivalText, onNodesText, takeoverText, upText } from "../../lib/deploy/rollout/mod.ts";
 import type { Style } from "../terminal/color.ts";
 
 /** Says what a node did with a request, if that differs from what the command's name suggests. */
@@ -57,20 +57,27 @@ export function upOnNodeLine(
   return `${style.bold(style.green(answer.service))} is deployed${onNode(on)}: ${facts}`;
 }
 
-/** Formats the result of a deploy of a kept service. */
-export function upInClusterLine(
-  { answer: { service, release }, kept, isCrashing }: DeployEvent<"up-in-cluster">,
+/** Formats the result of a service's deploy, followed by the older species that go on beside it. */
+export function upInClusterLines(
+  { answer: { service, release, species }, kept, isCrashing }: DeployEvent<"up-in-cluster">,
+  on: string | undefined,
   style: Style,
-): string {
-  if (isCrashing) return `${service} is kept: release ${release}, and keeps crashing`;
-  if (kept.isStopped) return `${service} is kept: release ${release}, stopped. cell restart ${service} starts it`;
-  return `${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`;
+): string[] {
+  const where = onNodesText(kept, on);
+  if (isCrashing) return [`${service} has release ${release}${where}, and keeps crashing`];
+  if (kept.isStopped) return [`${service} is deployed: release ${release}, stopped. cell restart ${service} starts it`];
+  return [
+    `${style.bold(style.green(service))} is deployed${where}: release ${release}, ${upText(kept)}, species ${species}`,
+    ...(kept.oldSpecies ?? []).map((old) => besideLine(service, old.release, old.species, undefined)),
+  ];
 }
 
 /** Names the releases that go on beside a new one, with the command that ends each. */
 export function besideLines({ outcome, beside }: DeployEvent<"node-outcome">, on: string | undefined): string[] {
-  return beside.map(({ number, species }) => {
-    const end = `cell rm ${outcome.service} --species ${species}${onOption(on)}`;
-    return `release ${number} goes on beside it, for the callers of its own types. To end it: ${end}`;
-  });
+  return beside.map(({ number, species }) => besideLine(outcome.service, number, species, on));
+}
+
+function besideLine(service: string, release: number, species: string, on: string | undefined): string {
+  const end = `cell rm ${service} --species ${species}${onOption(on)}`;
+  return `release ${release} goes on beside it, for the callers of its own types. To end it: ${end}`;
 }

@@ -1,8 +1,8 @@
 import { CellError, nameList } from "../../lib/base/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
-import { attribute, meansCluster, requireReleases } from "../../lib/deploy/rollout/mod.ts";
+import { attribute, requireReleases } from "../../lib/deploy/rollout/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, assertMayName } from "../../lib/service/agent_client/mod.ts";
 import { confirmKeyChange } from "../data/key_change.ts";
 import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
 import { showRelease } from "../deploy_output/show_release.ts";
@@ -16,11 +16,13 @@ import { printJson } from "../terminal/stdout.ts";
 export type Place = "cluster" | "node" | "waiting";
 
 /**
- * Returns where a service's secrets are stored. Throws like `meansCluster` and `requireReleases`, unless secrets are
+ * Returns where a service's secrets are stored. Throws like `requireReleases`, unless secrets are
  * waiting for the service's first release.
  */
 export async function placeOf(agent: AgentClient, service: string, on: string | undefined): Promise<Place> {
-  if (await meansCluster(agent, service, on)) return "cluster";
+  const kept = await agent.kept(service);
+  assertMayName(kept, on);
+  if (kept !== null) return "cluster";
   return await requireReleases(agent, service, on).then(
     (): Place => "node",
     async (error: CellError): Promise<Place> => {

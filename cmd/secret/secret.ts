@@ -27,7 +27,7 @@ const COLUMNS = leftColumns(["NAME", "SET", "BY", "READERS", "NOTE"]);
 const NAMED_MAX = 5;
 const DETACH = "return when the release is recorded";
 const YES = "do not ask before a backup's key or a required secret is lost";
-const SERVICE = "a deployed, installed or kept service";
+const SERVICE = "a deployed or installed service";
 
 /** `cell secret` */
 export function command(): AnyCommand {
@@ -130,7 +130,7 @@ function lsCommand(): AnyCommand {
       "until it has another value.",
     examples: [["cell secret ls", "after cell members remove: which ones to change"]],
   })
-    .argument("[service]", "a service (default: all kept ones, and this node's)", parseDeployedName)
+    .argument("[service]", "a service (default: all)", parseDeployedName)
     .option("--json", "print [{ service, name, setAt, setBy, readers, exposedTo }]")
     .option("--on <node>", ON_NODE)
     .action(async (service, { json, on }) => {

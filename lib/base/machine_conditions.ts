@@ -3,6 +3,7 @@
  * needs no extra rule, and nodes of an earlier release compute the same placement. The keys begin with "_", which
  * users' keys cannot.
  */
+import { isPin, type PinnedNode, pinnedNodesIn } from "./pinned_nodes.ts";
 import { orElse } from "./tolerate_errors.ts";
 import { type Labels, unmetCondition } from "./node_labels.ts";
 import { tooOldFor } from "./cell_versions.ts";
@@ -184,6 +185,8 @@ export function programsIn(conditions: readonly string[]): string[] {
 export interface Conditions {
   /** The conditions that a node's labels have to meet: those of the user, and then those of the package. */
   readonly where: readonly string[];
+  /** The nodes of a service without placement; none if the cluster chooses them. */
+  readonly pinned: readonly PinnedNode[];
   /** Whether the service's data is replicated (`[cell.data]`). */
   readonly hasCopies: boolean;
   /** Whether only a command changes the owner of that data. */
@@ -200,6 +203,7 @@ export interface Conditions {
 export function decodeConditions(where: readonly string[]): Conditions {
   return {
     where,
+    pinned: pinnedNodesIn(where),
     hasCopies: where.includes(COPIES_CONDITION),
     isFailoverManual: where.includes(MANUAL_FAILOVER_CONDITION),
     staysUp: where.includes(STAY_UP_CONDITION),
@@ -216,6 +220,7 @@ export function decodeConditions(where: readonly string[]): Conditions {
 export function unmetText(conditions: readonly string[], labels: Labels): string | undefined {
   const unmet = unmetCondition(conditions, labels);
   if (unmet === undefined) return undefined;
+  if (isPin(unmet)) return "is not one of its nodes";
   const hasImage = conditions.includes(IMAGES_CONDITION);
   const knowsImages = unmetCondition([FORMAT_8_CONDITION], labels) === undefined;
   if (hasImage && isMachineTerm(unmet) && !knowsImages) return TOO_OLD_FOR_IMAGES;

@@ -48,6 +48,7 @@ export { ByteWriter } from "./byte_writer.ts";
 export { CELL_VERSIONS, type CellVersion, tooOldFor } from "./cell_versions.ts";
 export * from "./node_labels.ts";
 export * from "./machine_conditions.ts";
+export * from "./pinned_nodes.ts";
 export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";

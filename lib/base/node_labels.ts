@@ -2,6 +2,7 @@
  * Labels describe a node, and conditions choose nodes by their labels. Both are kept in lower case, so `Disk = "SSD"` meets
  * `disk=ssd`.
  */
+import { ID_LABEL, isPin, pinnedNodesIn } from "./pinned_nodes.ts";
 import { CellError } from "./errors.ts";
 
 /** A node's labels, such as `{ disk: "ssd" }`. */
@@ -48,9 +49,13 @@ export function parseConditions(texts: readonly string[]): string[] {
   return conditions;
 }
 
-/** The first canonical condition that the labels do not meet. A node without the key meets `key!=value`. */
+/**
+ * The first canonical condition that the labels do not meet. A node without the key meets `key!=value`, and a node that
+ * one pin names meets all pins.
+ */
 export function unmetCondition(conditions: readonly string[], labels: Labels): string | undefined {
   return conditions.find((condition) => {
+    if (isPin(condition)) return !pinnedNodesIn(conditions).some(({ node }) => node === labels[ID_LABEL]);
     const { key, value, isEqual } = partsOf(condition);
     return (labels[key] === value) !== isEqual;
   });

@@ -6,8 +6,7 @@
  * yields events, and undoes an application's steps if one fails.
  *
  * **One service is a plan of one.** An application adds a lock, an order among its services, and a record in the
- * cluster of what to restore. One service needs no such record, because the agent undoes a failed release itself. But
- * it may go to one node or be spread, while the cluster keeps all services of an application.
+ * cluster of what to restore. One service needs no such record, because the agent undoes a failed release itself.
  *
  * **Nothing here prints or prompts.** All that a user sees is an event, and a finding is one kind of event. Findings
  * are emitted as they arise, because a build takes long and a refusal often follows the warnings that explain it.
@@ -18,7 +17,6 @@
  * | a refusal                            | a row in `planner/checks.ts`                      |
  * | a step                               | `planner/steps.ts`, and a case in `execute.ts`    |
  * | a setting of a request               | a row in `packages/carry_over.ts`                 |
- * | a reason for the cluster to keep one | `keptReason` in `targets/choose_target.ts`        |
  *
  * A deploy stores no state of its own. A service is unchanged if its package has the same hash and its preview lists no
  * change. Turned down: a build cache keyed by inputs, which cannot know what `[cell] build` or a macro reads.
@@ -31,7 +29,7 @@
  *     stage/         keeps stages and production apart
  *     images/        pins a container image, and brings it onto the nodes
  *     packages/      builds and uploads a package, and makes the request for it
- *     targets/       previews and releases on one node, on all nodes, or in the cluster
+ *     targets/       previews and releases a service in the cluster, or a role on its nodes
  *     verification/  asks the nodes for crashes, and for data outside of volumes
  *     app/           an application's scope and lock; restores its services, removes its stages
  *     secrets/       an application's generated secrets

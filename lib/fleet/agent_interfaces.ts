@@ -1,6 +1,6 @@
 /** The interfaces through which the fleet, the cluster's service scheduler, uses the rest of the agent. */
 import type { KeepRequest } from "../service/agent_api/mod.ts";
-import type { FleetLeases, ListedName, Release, SecretChange } from "./core/mod.ts";
+import { type FleetLeases, type ListedName, type Release, type SecretChange, type Sizing } from "./core/mod.ts";
 import type { RuleCheck } from "./deploy_scaling_rules.ts";
 
 /** Identifies the package and the sealed settings of a release. */
@@ -18,6 +18,15 @@ export interface PreparedSettings {
   readonly settings: string | undefined;
   /** Warnings for the user, such as that too few nodes have the package. */
   readonly warnings: readonly string[];
+}
+
+/** A service that a node has run as its own, in the cluster's terms. */
+export interface Adoption {
+  /** Its releases, newest first, with their settings sealed for this node. */
+  readonly releases: readonly Omit<Release, "id">[];
+  /** The numbers of the releases that run beside the newest one, newest first. */
+  readonly beside: readonly number[];
+  readonly sizing: Pick<Sizing, "minReplicas" | "maxReplicas" | "idleMs" | "policy" | "isFixed">;
 }
 
 /** Transfers the packages and encrypted settings of releases to the nodes that need them. */
@@ -58,6 +67,11 @@ export interface LeasePort extends FleetLeases {
 export interface DeployPort {
   /** Validates a cluster-wide deploy like a single-node one. Returns the package's species, the hash of its API. */
   inspect(request: KeepRequest): Promise<string>;
+  /**
+   * Throws unless this node can run the release of a service that is pinned to it, with the variables `env` if they
+   * change. Returns warnings.
+   */
+  checkHere(request: KeepRequest, env: KeepRequest["env"]): Promise<string[]>;
   /**
    * Returns all variables of a request's release, or undefined if they stay, and lines for the user. `tried` is the
    * release that it continues; without one, it continues the deployment that it takes over.

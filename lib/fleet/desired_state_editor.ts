@@ -1,21 +1,39 @@
-import type { KeepAnswer, KeepRequest, ScalingChange } from "../service/agent_api/mod.ts";
-import { CellError, decodeConditions, isMachineTerm, KeyedMutex, notStartedError } from "../base/mod.ts";
+import { type KeepAnswer, type KeepRequest, type NodeChange, type ScalingChange } from "../service/agent_api/mod.ts";
+import {
+  CellError,
+  decodeConditions,
+  isMachineTerm,
+  isPin,
+  KeyedMutex,
+  notStartedError,
+  type PinnedNode,
+  withPinnedNodes,
+} from "../base/mod.ts";
 import {
   canaryOf,
+  changedOn,
+  changedSizing,
   dataText,
+  DEFAULT_SIZING,
   type FoundFiles,
   isDeployedByHand,
+  isPinned,
+  isPinnedTo,
   nodesWithWantedData,
   OBSERVE_MS_DEFAULT,
+  pinnedShares,
+  pinnedTo,
   type Release,
+  REPLICAS_MAX,
   reportsOf,
   runningSpeciesOf,
   type SecretChange,
   type Sizing,
+  started,
 } from "./core/mod.ts";
 import type { FleetDriver } from "./fleet_driver.ts";
 import type { FleetSession } from "./core_io_session.ts";
-import { asExactlyOne, assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
+import { asExactlyOne, assertReplicas, pinnedSizingOf, sizingOf, withinBounds } from "./sizing_validation.ts";
 import {
   assertMayFollowCallers,
   type RuleCheck,
@@ -24,7 +42,14 @@ import {
   withRules,
 } from "./deploy_scaling_rules.ts";
 import { readRepair } from "./read_repair.ts";
-import type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
+import {
+  type Adoption,
+  type ArtifactsPort,
+  type DeployPort,
+  type LeasePort,
+  type PreparedSettings,
+  type ReleaseArtifacts,
+} from "./agent_interfaces.ts";
 import { inheritedSettings, TRIAL_WAIT_MS_MAX, waitForSecretsRollout } from "./secret_safety_checks.ts";
 import {
   assertCanary,
@@ -72,7 +97,12 @@ export class DesiredStateEditor {
       const tried = changes.tried(service, sha256);
       const { env: merged } = await deploys.variablesOf(asked, tried);
       const request = { ...asked, ...merged && { env: merged } };
-      const { current, sizing, sizingNow, canary } = await this.#checked(session, request, species, check);
+      const { current, sizing, sizingNow, canary, warnings: ofNode } = await this.#checked(
+        session,
+        request,
+        species,
+        check,
+      );
       // The variables come from `tried`, and would undo those of a release that has arrived meanwhile.
       if (changes.tried(service, sha256)?.id !== tried?.id) throw changedMeanwhile(service);
       const wasCopied = fleet.plan(service)?.size.hasCopies === true;
@@ -81,7 +111,7 @@ export class DesiredStateEditor {
       const continued = current === undefined ? inheritedSettings(session, deploys, request) : tried!.settings;
       const release = { service, package: sha256, settings: continued, where: sizing.where };
       const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env, current });
-      warnings.push(...ofArtifacts);
+      warnings.push(...ofNode, ...ofArtifacts);
       this.#assertStill(session, service, current);
       const code = core.records.table.get("code", service);
       const isSame = current?.package === sha256 && current.settings === settings && core.records.canTravel(code!);
@@ -101,7 +131,8 @@ export class DesiredStateEditor {
       const next = changes.release(
         service,
         { package: sha256, species, settings },
-        request.observeMs ?? OBSERVE_MS_DEFAULT,
+        // No other node could do better, so a first pinned release that fails stays, and its node keeps trying.
+        current === undefined && isPinned(sizing) ? undefined : request.observeMs ?? OBSERVE_MS_DEFAULT,
         0,
         { ...request, canary },
       );
@@ -317,7 +348,7 @@ export class DesiredStateEditor {
     assertReplicas(service, count, 0);
     return this.resize(service, (before) => {
       if (before.keep !== "exactly-one") {
-        return withinBounds(service, { ...withFixedNumber(before, count), isStopped: false }, true);
+        return withinBounds(service, { ...withFixedNumber(before, count), ...started(before) }, true);
       }
       if (count === 1) return { isStopped: false };
       const other = before.hasCopies
@@ -325,6 +356,77 @@ export class DesiredStateEditor {
         : "cell deploy FILE --keep COUNT ends the exactly-one guarantee";
       const advice = `cell stop ${service} ends it; ${other}`;
       throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is kept as exactly-one. ${advice}`);
+    });
+  }
+
+  /** See `FleetApi.changeOn`. */
+  changeOn(service: string, node: string, change: NodeChange): Promise<void> {
+    if (typeof change === "number") assertReplicas(service, change, 0);
+    return this.#serialized(service, async (session) => {
+      const { changes, core } = session;
+      const nodes = pinnedShares(changes.require(service).size, core).map((one) => one.node);
+      if (!nodes.includes(node)) throw notStartedError("NOT_FOUND", `changing ${service}: it is not pinned to ${node}`);
+      if (change === "remove" && nodes.length === 1) {
+        throw notStartedError(
+          "FAILED_PRECONDITION",
+          `taking ${service} off its last node: cell rm ${service} does that`,
+        );
+      }
+      const there = typeof change === "number"
+        ? { replicas: change, isStopped: false }
+        : { isStopped: change === "stop" };
+      const sizing = changes.adjusted(service, (before) => {
+        if (!isPinnedTo(before, node)) return {};
+        const after = changedOn(before, core, node, change === "remove" ? undefined : there);
+        return typeof change === "number" ? { ...withFixedNumber(before, Number(after.keep)), ...after } : after;
+      });
+      changes.assertOnePerNode(service, withinBounds(service, sizing, true));
+      await session.commit(service, changes.resize(service, sizing));
+    });
+  }
+
+  /**
+   * Pins a service to `nodes`, which run it already as their own. `describe` is called if the cluster does not have the
+   * service yet. Throws FAILED_PRECONDITION if it does not fit into the records.
+   */
+  adopt(service: string, nodes: readonly PinnedNode[], describe: () => Promise<Adoption>): Promise<void> {
+    return this.#serialized(service, async (session) => {
+      const { changes, core } = session;
+      const plan = changes.current(service);
+      if (plan?.releases.length) {
+        if (!isPinned(plan.size) || plan.trial !== undefined) throw changedMeanwhile(service);
+        const before = pinnedShares(plan.size, core).map((one) => ({
+          ...one,
+          isStopped: one.isStopped || plan.size.isStopped,
+        }));
+        const all = [...before.filter(({ node }) => !nodes.some((one) => one.node === node)), ...nodes];
+        return await session.commit(
+          service,
+          changes.resize(service, changedSizing(plan.size, pinnedTo(plan.size, all))),
+        );
+      }
+      const { releases, beside, sizing } = await describe();
+      const [newest, ...older] = releases;
+      const { deploys } = this.options;
+      const olds = older.filter(({ number }) => beside.includes(number));
+      const where = await conditionsBeside(service, await deploys.conditionsOf({ ...newest!, service }), olds, deploys);
+      // Each node had the bounds for itself.
+      const forAll = (count: number | undefined) => count && Math.min(count * nodes.length, REPLICAS_MAX);
+      const bounds = { minReplicas: forAll(sizing.minReplicas), maxReplicas: forAll(sizing.maxReplicas) };
+      const adopted = changedSizing(DEFAULT_SIZING, { ...sizing, ...bounds, ...pinnedTo({ where }, nodes) });
+      this.#assertStill(session, service, undefined);
+      await session.commit(service, changes.adopt(service, adopted, releases, beside));
+    });
+  }
+
+  /** Gives the pin of the node id `former` to the id that the same machine has now. */
+  repin(service: string, former: string, id: string): Promise<void> {
+    const renamed = ({ where, pinned }: Sizing): Partial<Sizing> => ({
+      where: withPinnedNodes(where, pinned.map((one) => one.node === former ? { ...one, node: id } : one)),
+    });
+    return this.#serialized(service, (session) => {
+      const { changes } = session;
+      return session.commit(service, changes.resize(service, changes.adjusted(service, renamed)));
     });
   }
 
@@ -395,7 +497,15 @@ export class DesiredStateEditor {
     request: KeepRequest,
     species: string,
     check: RuleCheck,
-  ): Promise<{ current: Release | undefined; canary: number | undefined; sizing: Sizing; sizingNow(): Sizing }> {
+  ): Promise<
+    {
+      current: Release | undefined;
+      canary: number | undefined;
+      sizing: Sizing;
+      sizingNow(): Sizing;
+      warnings: string[];
+    }
+  > {
     const { service } = request;
     const { changes, core } = session;
     const { deploys, leases } = this.options;
@@ -415,10 +525,16 @@ export class DesiredStateEditor {
       [...beside, ...proved.slice(0, Number(canary !== undefined))],
       deploys,
     );
-    const given = sizingOf(decodeConditions(ofPackage).hasCopies ? asExactlyOne(request) : request, before?.size.keep);
-    const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };
+    const { hasCopies, isStaged } = decodeConditions(ofPackage);
+    const deployed = before?.releases.length ? before.size : undefined;
+    const pins = hasCopies || isStaged ? undefined : pinnedSizingOf(request, deployed, core);
+    const given = sizingOf(hasCopies ? asExactlyOne(request) : request, before?.size.keep, pins !== undefined);
+    const chosen = pins?.where ?? withPinnedNodes(given.where ?? before?.size.where ?? [], []);
+    const asked = { ...given, ...pins, where: withConditions(chosen, conditions) };
+    // A service that is scaled to zero has at least one replica once it gets a placement.
+    if (pins === undefined && deployed?.keep === 0 && isPinned(deployed)) asked.keep ??= 1;
     const sizingNow = () =>
-      withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
+      withRules(withinBounds(service, changes.sizing(service, asked), given.keep !== undefined), request, check);
     const files = await this.#searchFiles(session, service, sizingNow(), request.package);
     const sizing = sizingNow();
     const filesOn = nodesWithWantedData(reportsOf(service, core.context)).find(({ id }) => files.get(id) !== null);
@@ -447,7 +563,8 @@ export class DesiredStateEditor {
     const running = runningSpeciesOf(before?.releases ?? []);
     const isReplacing = !request.parallel && (!isDown || running.length > 1);
     if (!request.force && isReplacing) await deploys.assertCompatible(request, running);
-    return { current, canary, sizing, sizingNow };
+    const warnings = isPinnedTo(sizing, core.self.id) ? await deploys.checkHere(request, request.env) : [];
+    return { current, canary, sizing, sizingNow, warnings };
   }
 
   async #merge(session: FleetSession, service: string): Promise<void> {
@@ -490,9 +607,9 @@ function changedMeanwhile(service: string): CellError {
   return new CellError("ABORTED", message, { retryable: true });
 }
 
-/** Returns `where` with the previous package's conditions replaced by `ofPackage`. The user's conditions stay. */
+/** Returns `where` with the previous package's conditions replaced by `ofPackage`. The user's and the pins stay. */
 function withConditions(where: readonly string[], ofPackage: readonly string[]): string[] {
-  return [...where.filter((condition) => !isMachineTerm(condition)), ...ofPackage];
+  return [...where.filter((condition) => isPin(condition) || !isMachineTerm(condition)), ...ofPackage];
 }
 
 function answerOf(

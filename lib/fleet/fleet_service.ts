@@ -18,6 +18,7 @@ import { withRule } from "../service/findings/mod.ts";
 import {
   type FleetCore,
   isCopyBeingReplaced,
+  isDeployedByHand,
   isPublicNode,
   isRecordSubject,
   MANY_NODES,
@@ -50,6 +51,10 @@ export interface FleetServiceOptions {
   members(): Promise<Member[]>;
   /** Returns why each node runs an extra replica near its callers (`KeptHolder.near`), by node id. */
   nearReasons(service: string): ReadonlyMap<string, string>;
+  /** Whether this node could pin a service that no other node has. */
+  canPin(service: string): boolean;
+  /** See `KeptService.gapMs`. */
+  gapMs(service: string): number | undefined;
   /** See `FleetApi.keptFailure`. */
   failureText(service: string, reason: string): string | undefined;
 }
@@ -58,7 +63,7 @@ export interface FleetServiceOptions {
  * Implements the agent's RPC methods for kept services: the services that the cluster places on nodes and keeps
  * running.
  */
-export class FleetService implements Omit<FleetApi, "releases"> {
+export class FleetService implements Omit<FleetApi, "releases" | "changeOn"> {
   constructor(private readonly options: FleetServiceOptions) {}
 
   async nodeExposures(): Promise<NodeExposure[]> {
@@ -100,17 +105,19 @@ export class FleetService implements Omit<FleetApi, "releases"> {
 
   async kept(service: string): Promise<KeptService | null> {
     const { fleet } = this.options;
-    return await fleet.isKept(service) ? progressOf(fleet.session?.core, service).service : null;
+    return await fleet.isKept(service) ? this.#progressOf(fleet.session?.core, service).service : null;
   }
 
   async whereabouts(service: string): Promise<Whereabouts> {
     // Validate the name first, because it becomes part of a path.
     const hasFilesHere = isRecordSubject(service) && await this.options.deploys.dataFile(service) !== null;
     const core = (await this.options.fleet.loaded())?.core;
-    if (core === undefined) return { absence: null, deployedOn: [], filesOn: [], hasFilesHere };
+    const isFree = core === undefined || isFreeName(service, core);
+    const here = { hasFilesHere, ...isFree && this.options.canPin(service) && { canPin: true as const } };
+    if (core === undefined) return { absence: null, deployedOn: [], filesOn: [], ...here };
     // Ask for fresh statuses, since a user may have deleted the files after their node's last check.
     if (whereaboutsOf(service, core).filesOn.length > 0) await readRepair(core, service);
-    return { ...whereaboutsOf(service, core), hasFilesHere };
+    return { ...whereaboutsOf(service, core), ...here };
   }
 
   keptFailure(service: string, reason: string): Promise<string | null> {
@@ -146,7 +153,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
     const { core, changes } = await this.options.fleet.opened(`following ${service}`);
     if (core.plan(service) === undefined) changes.require(service);
     yield* this.#steps(`following ${service}`, signal, ({ core }) => {
-      const step = progressOf(core, service);
+      const step = this.#progressOf(core, service);
       return { step, isLast: step.isSettled };
     });
   }
@@ -173,7 +180,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
         const plan = remaining.includes(service) ? undefined : fleet.plan(service);
         if (plan !== undefined && isCopyBeingReplaced(plan, core.self, count, core.context)) remaining.push(service);
       }
-      const byHand = deploys.names().filter((name) => fleet.plan(name) === undefined);
+      const byHand = deploys.names().filter((name) => fleet.desiredState(name)?.size.pinned.length !== 0);
       return { step: { remaining, byHand }, isLast: remaining.length === 0 };
     });
   }
@@ -181,6 +188,12 @@ export class FleetService implements Omit<FleetApi, "releases"> {
   async undrain(): Promise<void> {
     const session = await this.options.fleet.opened("ending the drain of this node");
     await session.commit("", [{ ...session.core.self.spec!, isDrained: false }]);
+  }
+
+  #progressOf(core: FleetCore | undefined, name: string): KeptProgress {
+    const { isSettled, service } = progressOf(core, name);
+    const gapMs = this.options.gapMs(name);
+    return { isSettled, service: service && { ...service, ...gapMs !== undefined && { gapMs: Math.round(gapMs) } } };
   }
 
   /** Yields the result of `poll` whenever it changes, until `isLast` is set. */
@@ -204,6 +217,11 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       await fleet.stepped.after(seen, signal, POLL_MS_MAX);
     }
   }
+}
+
+/** Whether no node has a service of this name as its own, and no stranger's records have a release of it. */
+function isFreeName(service: string, core: FleetCore): boolean {
+  return !isDeployedByHand(service, core) && !core.plan(service)?.releases.length;
 }
 
 function progressOf(core: FleetCore | undefined, service: string): KeptProgress {

@@ -75,6 +75,9 @@ export {
   deployedSettings,
   type Ending,
   type ExtensionType,
+  isPinned,
+  isPinnedTo,
+  isStoppedOn,
   type ListedName,
   type LocalState,
   type MemberNode,
@@ -96,6 +99,7 @@ export {
   type SiteStatement,
   siteText,
   type Sizing,
+  started,
   type SupervisorPort,
   unfitness,
 } from "./core/mod.ts";
@@ -106,7 +110,13 @@ export { FleetService } from "./fleet_service.ts";
 export { canaryOf } from "./core/mod.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
-export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
+export {
+  type Adoption,
+  type ArtifactsPort,
+  type DeployPort,
+  type PreparedSettings,
+  type ReleaseArtifacts,
+} from "./agent_interfaces.ts";
 export { ownMachineLabels } from "./local_node_spec.ts";
 export { sha256OfText } from "./sha256_of_text.ts";
 export type { FleetView } from "./fleet_view.ts";

@@ -1,6 +1,6 @@
 import type { Keep, KeepRequest } from "../service/agent_api/mod.ts";
 import { type CellError, COPIES_TEXT, notStartedError, parseConditions, SECOND, TIMER_MS_MAX } from "../base/mod.ts";
-import { REPLICAS_MAX, type Sizing } from "./core/mod.ts";
+import { changedOn, changedSizing, DEFAULT_SIZING, isPinned, REPLICAS_MAX, type Sizing, started } from "./core/mod.ts";
 
 /** The minimum `replace_after`. A shorter time would replace a node that only restarts its agent. */
 const REPLACE_AFTER_MS_MIN = 1 * SECOND;
@@ -9,10 +9,10 @@ const REPLACE_AFTER_MS_MIN = 1 * SECOND;
  * Returns the placement and scaling settings that a deploy request changes. `keptAs` is the service's current replica
  * count or mode. Throws INVALID_ARGUMENT for an invalid setting.
  */
-export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
+export function sizingOf(request: KeepRequest, keptAs?: Keep, mayBeZero = false): Partial<Sizing> {
   const keep = keepOf(request, keptAs);
   const { service, spread, where, replaceAfterMs, minReplicas, maxReplicas, idleMs } = request;
-  if (typeof keep === "number") assertReplicas(service, keep, 1);
+  if (typeof keep === "number") assertReplicas(service, keep, mayBeZero ? 0 : 1);
   if (
     typeof replaceAfterMs === "number" && !(replaceAfterMs >= REPLACE_AFTER_MS_MIN && replaceAfterMs <= TIMER_MS_MAX)
   ) {
@@ -34,6 +34,26 @@ export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
     isStopped: keep === "exactly-one" && request.replicas === 0,
   };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+}
+
+/**
+ * Returns the pins and the number of instances after a deploy of a service without placement. Returns undefined if the
+ * request or the service has a placement. `before` are the settings of a service that has a release.
+ */
+export function pinnedSizingOf(
+  { service, node, replicas, keep, spread, where, replaceAfterMs, scaling }: KeepRequest,
+  before: Sizing | undefined,
+  context: Parameters<typeof changedOn>[1],
+): Pick<Sizing, "where" | "keep"> | undefined {
+  const isAsked = [keep, spread, where, replaceAfterMs].some((one) => one !== undefined) ||
+    (node === undefined && scaling?.nearMs !== undefined);
+  if (isAsked || (before === undefined ? node === undefined : !isPinned(before))) {
+    if (node === undefined) return undefined;
+    throw invalid(service, "the cluster chooses its nodes, so the deploy cannot name one");
+  }
+  const running = before === undefined ? DEFAULT_SIZING : changedSizing(before, started(before));
+  if (node === undefined) return { where: running.where, keep: replicas ?? running.keep };
+  return changedOn(running, context, node, replicas === undefined ? {} : { replicas });
 }
 
 /** The request for a package with `[cell.data]`. Throws INVALID_ARGUMENT if it asks for anything but one instance. */

@@ -18,7 +18,7 @@ import type { DeployPort } from "./agent_interfaces.ts";
 export async function conditionsBeside(
   service: string,
   own: readonly string[],
-  others: readonly Release[],
+  others: readonly Omit<Release, "id">[],
   deploys: DeployPort,
 ): Promise<readonly string[]> {
   if (others.length === 0) return own;

@@ -5,7 +5,7 @@ import type { Program } from "../../command/command.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";
 import { openStore } from "../../store/kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
-import { confirmKeyRemoval, retainOrConfirm } from "../kept/confirm_key_removal.ts";
+import { confirmKeyRemoval, retainOrConfirm } from "../confirm_key_removal.ts";
 
 /** `cell rm --stage`. Returns the names of the removed services. */
 export async function rmStage(

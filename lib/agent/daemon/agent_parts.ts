@@ -74,6 +74,7 @@ export class AgentParts {
     const node = new AgentService(local, agent);
     const cluster = this.cluster = this.#createCluster();
     const { fleet, leases } = this.kept = new FleetWiring({
+      isUpgrading: async () => (await import("../upgrade/mod.ts")).isUpgrading(),
       local,
       node,
       images,

@@ -146,7 +146,7 @@ export class EventHubAdapter {
         drainingPids: () =>
           this.local.supervisor.core.instances().flatMap(({ state, pid }) => state === "draining" ? pid ?? [] : []),
         successors: () => this.#successors(),
-        isKept: (service) => this.fleet.plan(service) !== undefined,
+        isKept: (service) => this.fleet.desiredState(service)?.size.pinned.length === 0,
         wake: (service) => queueMicrotask(() => this.#wake(service)),
         excuseCrashes: (instance) => this.#supervise(instance, (core, id, now) => core.resetFailures(id, now)),
         renew: (instance, pid) => this.#supervise(instance, (core, id, now) => core.renew(id, pid, now)),

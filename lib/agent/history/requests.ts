@@ -1,8 +1,16 @@
 import { nameList } from "../../base/mod.ts";
-import type { AgentMethods, DeployAnswer, KeepAnswer, SecretSetting } from "../../service/agent_api/mod.ts";
+import {
+  type AgentMethods,
+  type DeployAnswer,
+  type KeepAnswer,
+  type SecretSetting,
+  shortNodeId,
+} from "../../service/agent_api/mod.ts";
 import type { KnownEntry } from "../../service/history/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { releaseKey } from "./kept.ts";
+
+const NODE_CHANGES = { stop: "stopped", restart: "restarted", remove: "removed" } as const;
 
 /** An entry about a request, before it has its time and its node. */
 export type Change = Omit<KnownEntry, "at"> & {
@@ -44,6 +52,11 @@ const DESCRIBERS: Describers = {
   stop: (_, service) => changed(service, "stopped on request"),
   restart: (_, service) => changed(service, "restarted on request"),
   remove: (_, service, species) => changed(service, species === undefined ? "removed" : `species ${species} removed`),
+  changeOn: (_, service, node, change) =>
+    changed(
+      service,
+      `${typeof change === "number" ? `scaled to ${change}` : NODE_CHANGES[change]} on ${shortNodeId(node)}`,
+    ),
   move: (_, service) => changed(service, "a move was requested"),
   takeOverData: (_, service) => changed(service, "its data was taken over on request"),
 };

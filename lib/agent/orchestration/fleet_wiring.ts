@@ -34,6 +34,8 @@ import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
 import { provenVariables } from "./proven_release.ts";
 import { hideSecrets } from "../../host/logs/mod.ts";
 import { SECRET_NAMES_VARIABLE, type ServiceStatus } from "../../service/agent_api/mod.ts";
+import { Adopter } from "./adoption/adopter.ts";
+import { hasKeptActive } from "./orders/takeover.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" | "restoreWait" | "restoredDataAt"> {
@@ -44,6 +46,8 @@ export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" |
   readonly settings: NodeSettings;
   /** See `heldBackOf`. */
   readonly heldBack: Set<string>;
+  /** Whether `cell upgrade` may still roll this node back. */
+  isUpgrading(): Promise<boolean>;
   log(line: string): void;
 }
 
@@ -71,6 +75,7 @@ export class FleetWiring {
   readonly sites: SitesService;
   readonly images: KeptImages;
   readonly scope: ClusterScope;
+  readonly adopter: Adopter;
   /** The objects that handle the agent's fleet methods. */
   readonly handlers: readonly object[];
   readonly #driver: FleetDriver;
@@ -109,19 +114,21 @@ export class FleetWiring {
     this.images = new KeptImages(fleet, artifacts, options.images);
     this.sites = new SitesService(local, fleet, cluster, log);
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
-    this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
+    this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts }, options.isUpgrading);
     this.scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
     this.failover = new FailoverWait({
       fleet,
       isHere: (name) => deployed.get(name)?.stopped === false,
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
-    const deploys = new DeployChecks(local, cluster, artifacts, host.files);
+    const deploys = new DeployChecks(local, cluster, fleet, artifacts, host.files);
     this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
+    const { editor, takeover } = this;
+    this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, log });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.handlers = this.#createHandlers(deploys, merger);
 
-    for (const part of [scaled, merger, leases, this.#monitor, this.images]) {
+    for (const part of [scaled, merger, leases, this.#monitor, this.images, this.adopter]) {
       fleet.subscribe({ onDesiredState: (service) => part.review(service) });
     }
     cluster.answer({
@@ -141,6 +148,7 @@ export class FleetWiring {
       local,
       artifacts: this.artifacts,
       heldBack,
+      openSettings: (name, sealed) => (sealed === undefined ? {} : this.artifacts.manager.settings.open(name, sealed)),
       flush: () => this.fleet.flushed(),
       outdatedSecrets: async (name, release) =>
         (await this.editor.missedSecrets(name, release)).map(({ name }) => name),
@@ -156,19 +164,24 @@ export class FleetWiring {
   #createHandlers(deploys: DeployChecks, merger: SecretMerger): object[] {
     const { fleet, editor, failover, options: { local, node, cluster, heldBack } } = this;
     const { deployed } = local.supervisor;
+    const isHere = (name: string): boolean => deployed.get(name) !== undefined;
     const service = new FleetService({
       merger,
       fleet: this.#driver,
       editor,
       deploys,
       members: () => cluster.overview.members(),
+      canPin: (name) => {
+        const stored = deployed.get(name);
+        return (stored === undefined || hasKeptActive(stored)) && this.adopter.canPin();
+      },
+      gapMs: (name) => local.supervisor.core.service(name)?.downtimeMs,
       nearReasons: (name) => this.scope.nearReasons(name),
       failureText: (name, reason) => this.#executor.failures.find(name, reason),
     });
     const lacksLease = (name: string): boolean =>
       local.supervisor.lacksLease(name, deployed.get(name)?.releases.at(-1));
     const isHeldBack = (name: string): boolean => heldBack.has(name);
-    const isHere = (name: string): boolean => deployed.get(name) !== undefined;
     return [
       new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys }),
       new LocalCommandRedirect({
@@ -181,6 +194,7 @@ export class FleetWiring {
         isHeldBack,
         isHere,
         lacksLease,
+        onOwnService: () => this.adopter.review(),
       }),
       service,
       this.sites,
@@ -273,6 +287,7 @@ export class FleetWiring {
     }
     const isUnread = this.fleet.releaseArtifacts() === undefined;
     await this.#driver.begin();
+    this.adopter.review();
     if (isUnread && !this.options.local.isEnding) this.options.local.prune();
   }
 

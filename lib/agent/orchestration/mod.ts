@@ -8,6 +8,7 @@
  *   `LocalCommandRedirect` sends methods such as `scale` and `stop` to the cluster when they name a kept service, and
  *   `FailoverWait` holds callers back while an `exactly-one` service moves to another node. `ServiceFiles` says
  *   whether a service has data: `DataSearch` defines it, and `DataWatch` notices the first file.
+ * - `adoption/`: hands the cluster the services that this node still has as its own.
  * - `applications/`: the agent's methods for the history, the lock, the stages and the hosts of an application.
  * - `images/`: the agent's methods for images, and the nodes that get a kept service's image before they need it.
  * - `secrets/`: the methods of `cell secret`, generated secrets, and the sealed settings of services deployed by hand.

@@ -138,10 +138,7 @@ async function checkedPlan(
   { supervisor, sealed, sites }: LocalServices,
 ): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
   const { service } = request;
-  // A mistyped path would otherwise end the running release, and let the new one wait for ever.
-  await pendingPathsOfPackage(code.sha256);
-  hostPathsOfPackage(code.sha256);
-  refuseTaken(service);
+  await assertMayStart(request);
   // Skip the compatibility check if the service has never answered a call, since it has no callers to break.
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
   const before = supervisor.deployed.get(service);
@@ -157,18 +154,8 @@ async function checkedPlan(
   });
   // Look for the program only if there are no encrypted variables, which may set a different PATH.
   if (plan.marks.sealed === undefined) assertHasProgram(packageManifest(code.sha256), plan.env);
-  if (!request.force) {
-    const running = orElse(() => packageManifest(plan.previous!.package), undefined);
-    const manifest = packageManifest(code.sha256);
-    const dataFolder = join(home(), "data", service);
-    if (running !== undefined && plan.action === "swapping") {
-      assertStaysWritable(running, manifest, dataFolder);
-      if (plan.previous!.package !== code.sha256) assertNothingBesideCode(plan.previous!.package);
-    }
-    // A kept service may come back to a node that still has its data.
-    if (plan.marks.kept === undefined) assertDatabasesArrive(running, manifest, dataFolder);
-  }
-  await sites.assertFree(service, code.sha256, plan.marks.origin, plan.marks.kept === undefined ? [] : "siblings");
+  if (!request.force) assertKeepsFiles(request, plan.previous?.package, plan.action === "swapping");
+  await sites.assertFree(service, code.sha256, plan.marks.origin, []);
   const sandboxWarnings = supervisor.sandboxes?.admit(service, { package: code.sha256, marks: plan.marks })?.warnings ??
     [];
   const { rules, maxReplicas } = plan.settings;
@@ -183,6 +170,30 @@ async function checkedPlan(
     isNetworkOff: localAgent().state() === "offline",
   });
   return { before, plan, sandboxWarnings: [...sandboxWarnings, ...overlap, ...idle] };
+}
+
+/** Throws if this node lacks a path of a package, or if a `cell run` process has the service's name. */
+export async function assertMayStart({ service, package: sha256 }: DeployRequest): Promise<void> {
+  // A mistyped path would otherwise end the running release, and let the new one wait for ever.
+  await pendingPathsOfPackage(sha256);
+  hostPathsOfPackage(sha256);
+  refuseTaken(service);
+}
+
+/** Throws FAILED_PRECONDITION if a release would hide files that the service has written here under the package `running`. */
+export function assertKeepsFiles(
+  { service, package: sha256 }: DeployRequest,
+  running: string | undefined,
+  isSwap: boolean,
+): void {
+  const before = running === undefined ? undefined : orElse(() => packageManifest(running), undefined);
+  const manifest = packageManifest(sha256);
+  const dataFolder = join(home(), "data", service);
+  if (before !== undefined && isSwap) {
+    assertStaysWritable(before, manifest, dataFolder);
+    if (running !== sha256) assertNothingBesideCode(running!);
+  }
+  assertDatabasesArrive(before, manifest, dataFolder);
 }
 
 /** Stores a plan, and returns the number of its release. */

@@ -10,7 +10,16 @@
  */
 export { assertCanaryRequest, type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
 export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescription } from "./deploy_changes.ts";
-export { codeOf, deploy, previewDeploy, refuseTaken, retryBeforeRelease, staysStopped } from "./deploy_release.ts";
+export {
+  assertKeepsFiles,
+  assertMayStart,
+  codeOf,
+  deploy,
+  previewDeploy,
+  refuseTaken,
+  retryBeforeRelease,
+  staysStopped,
+} from "./deploy_release.ts";
 export { LocalRoles, restartWhenUp, type RolesOptions, runsOtherProgram } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
 export type { ClusterSites } from "./local_sites.ts";
@@ -24,3 +33,4 @@ export { withError } from "./service_status.ts";
 export { missingSecrets } from "./missing_secrets.ts";
 export { hasPublicGateway } from "./public_gateway.ts";
 export { forcedOverlapWarnings } from "./forced_overlap.ts";
+export { idleSettingWarnings } from "./idle_settings.ts";

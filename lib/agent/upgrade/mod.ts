@@ -12,3 +12,4 @@ export { agentPid } from "./node_health.ts";
 export { assertSpace, explainedIfFull, isReplaceable, keepPrevious, lockUpgrade, stagedPath } from "./upgrade_files.ts";
 export { UpgradeService } from "./upgrade_service.ts";
 export { blockingFindings, lacksCopies, lacksNodes } from "./health_rules.ts";
+export { isUpgrading } from "./upgrade_files.ts";

@@ -23,7 +23,10 @@ export async function shipImage(context: Context, release: PreviewedRelease): Pr
   const images = imagesOfPackage(packageManifest(sha256));
   const ofRegistries = images.filter(({ reference }) => parseImageReference(reference).kind === "registry");
   for (const image of images) if (!ofRegistries.includes(image)) await uploadImage(context, service, image.digest);
-  if (release.placement.kind === "node") return await pullAll(context, agent, release, service);
+  const { placement } = release;
+  // A pinned service's deploy talks to one of its nodes.
+  const isHereAlone = placement.kind === "cluster" ? placement.pinned?.nodes.length === 1 : placement.kind === "node";
+  if (isHereAlone) return await pullAll(context, agent, release, service);
   const receivers = await receiversOf(context, release);
   if (ofRegistries.length > 0 && receivers.length > 0) {
     const needed = await platformsOf(receivers, sharedPlatforms(images)!);
@@ -66,6 +69,11 @@ export async function showingProgress(
 async function receiversOf({ agent }: Context, { placement, request }: PreviewedRelease): Promise<Receiver[]> {
   // A node of `--spread` fails alone, in its own release.
   if (placement.kind === "spread") return placement.shares.map(({ member }) => ({ ...member, isChosen: false }));
+  if (placement.kind === "cluster" && placement.pinned !== undefined) {
+    const { nodes } = placement.pinned;
+    return (await agent.members()).filter(({ id, state }) => state === "alive" && nodes.includes(id))
+      .map((member) => ({ ...member, isChosen: true }));
+  }
   const conditions = conditionsOfPackage(packageManifest(request.package));
   const nodes = await agent.imageNodes(request.service, conditions, request.where);
   const alive = (await agent.members()).filter(({ state }) => state === "alive");

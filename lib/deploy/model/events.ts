@@ -63,8 +63,14 @@ interface EventFields {
   "new-service-stopped": { service: string };
   /** A failed deploy has removed a service that it had created. */
   "new-service-removed": { service: string; hasFiles: boolean; hasSecrets: boolean };
-  /** A kept service, or one of its species, is removed. The `late` nodes follow when they are back. */
-  "removed": { service: string; species: string | undefined; late: readonly string[]; filesOn: readonly string[] };
+  /** A service, or one of its species, is removed from `node` or from all. The `late` nodes follow when they are back. */
+  "removed": {
+    service: string;
+    species: string | undefined;
+    node?: string;
+    late: readonly string[];
+    filesOn: readonly string[];
+  };
 }
 
 /** Something that happens while a deploy is planned or executed. `Kind` selects some kinds. */

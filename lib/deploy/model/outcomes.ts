@@ -43,6 +43,7 @@ export interface KeptOutcome
   extends Omit<KeepAnswer, "id">, Pick<KeptService, "keep" | "wanted" | "notes" | "undone">, VerificationOutcome {
   package: string | null;
   up: number | null;
+  gapMs: number | null;
   nodes: KeptHolder[];
   skipped: SkippedNode[];
   absent: readonly AbsentNode[];

@@ -72,10 +72,17 @@ export interface Share {
   readonly maxReplicas: number | undefined;
 }
 
-/** Where a release is to run: on one node, with a share on each node, or wherever the cluster keeps it. */
+/** The nodes of a service without placement, by id. */
+export interface PinnedTarget {
+  readonly nodes: readonly string[];
+  /** The node that the deploy adds, or whose instances it sets. */
+  readonly named: string | undefined;
+}
+
+/** Who takes a release: the cluster, or for a role one node, or each node with a share. */
 export type Target =
+  | { readonly kind: "cluster"; readonly pinned?: PinnedTarget }
   | { readonly kind: "node" }
-  | { readonly kind: "cluster" }
   | ({ readonly kind: "spread" } & Spreading);
 
 /** The nodes of a `--spread` deploy. */

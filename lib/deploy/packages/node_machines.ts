@@ -35,6 +35,7 @@ export async function nodeMachines(
   const conditions = isKept ? where ?? (await findKept(agent, service))?.where ?? [] : [];
   const members = (await agent.members()).filter(({ id, name, region, zone }) => {
     const { labels = {}, capacity, canKeep } = known.find((one) => one.id === id) ?? {};
+    if (isKept && target.pinned !== undefined) return target.pinned.nodes.includes(id);
     const unmet = unmetCondition(conditions, withBuiltInLabels(labels, { node: name, region, zone }));
     return unmet === undefined && !(canKeep && capacity === 0);
   });

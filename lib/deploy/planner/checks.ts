@@ -3,7 +3,7 @@ import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/
 import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn } from "../app/mod.ts";
 import { discardedFiles, replacesContainer, servicePlaceOf } from "../verification/mod.ts";
-import { type Context, report } from "../model/mod.ts";
+import { type Context, report, type Target } from "../model/mod.ts";
 import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
@@ -149,15 +149,20 @@ function checkGuards(_: Context, { guards, packages, options }: Draft): void {
 }
 
 function checkDatabases(_: Context, { target, packages, options }: Draft): void {
-  for (const built of target.kind === "node" ? [] : packages) assertOneDatabase(built, options);
+  for (const built of isOnItsNodes(target) ? [] : packages) assertOneDatabase(built, options);
 }
 
 /** The agent checks the paths too, but cannot report their line numbers in cell.toml. */
 function checkSandboxPaths(context: Context, { target, packages, options }: Draft): void {
-  if (target.kind !== "node" || !isLocalAgent(context, options)) return;
+  if (!isOnItsNodes(target) || !isLocalAgent(context, options)) return;
   for (const { folder, config } of packages) {
     if (folder !== undefined && config.capsid) assertCapsidPaths(folder, config.capsid);
   }
+}
+
+/** Whether the release runs on the node of the agent, and the cluster chooses no other. */
+function isOnItsNodes(target: Target): boolean {
+  return target.kind === "node" || (target.kind === "cluster" && target.pinned !== undefined);
 }
 
 /** Throws if two of the packages claim the same host and path. The agent only checks against deployed releases. */

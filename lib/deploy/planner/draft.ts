@@ -7,7 +7,7 @@ import type { AppScope } from "../app/mod.ts";
 import type { DeployOptions, HandDeployment, PreviewedRelease, Release, Target } from "../model/mod.ts";
 import { InheritedGuards } from "../packages/mod.ts";
 
-/** A deploy of one release to the target that `chooseTarget` has chosen, or all services of an application. */
+/** A deploy of one release to its target, or all services of an application. */
 export type Subject = { readonly release: Release; readonly target: Target } | { readonly scope: AppScope };
 
 /** A service of a plan. */

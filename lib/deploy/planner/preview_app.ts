@@ -21,7 +21,7 @@ import {
   type Reporter,
 } from "../model/mod.ts";
 import { refusalOf } from "../packages/mod.ts";
-import { chooseTarget, previewRelease } from "../targets/mod.ts";
+import { previewRelease } from "../targets/mod.ts";
 import { type FindingCode, keptFindings, lineOf } from "../../service/findings/mod.ts";
 import type { AppOverview, PlannedService } from "./draft.ts";
 
@@ -104,7 +104,7 @@ async function previewService(
 ): Promise<PreviewedRelease> {
   const { built, request } = prepared;
   const { service } = built;
-  const target = await chooseTarget(context, prepared, options);
+  const target = { kind: "cluster" } as const;
   try {
     return await previewRelease(context, target, prepared, options);
   } catch (error) {

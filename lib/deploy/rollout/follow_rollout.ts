@@ -84,7 +84,7 @@ async function endOfRollout(
   const found = isDetached ? await context.agent.kept(service) : await followRollout(context, service);
   if (found === null) throw removedError(service);
   const kept = isDetached ? found : await withFailureLogs(found, release);
-  return { kept, absent: await absentNodes(context.agent, kept) };
+  return { kept, absent: kept.isPinned ? [] : await absentNodes(context.agent, kept) };
 }
 
 function requireSuccess(
@@ -127,6 +127,7 @@ function outcomeOf(
     keep,
     wanted,
     up: isDetached ? null : up,
+    gapMs: isDetached || answer.action !== "swapping" ? null : kept.gapMs ?? null,
     nodes: holders,
     skipped: nodesIn(kept, "skipped", "missing")
       .map(({ node, nodeId, state, reason }) => ({ node, nodeId, reason: reason ?? state })),

@@ -2,10 +2,9 @@
 export { decommissionRole } from "./decommission_role.ts";
 export { followProgress, followRelease, othersBeside, progressText } from "./follow_progress.ts";
 export { followRollout, settleKept, settleRelease, settleSideRelease } from "./follow_rollout.ts";
-export { meansCluster } from "./means_cluster.ts";
 export { requireReleases, settleOnNode } from "./node_release.ts";
 export { attribute, authorOf } from "./release_author.ts";
-export { hasBackupKey, lateNodes, losesBackupKey, removeKept } from "./remove_kept.ts";
+export { hasBackupKey, lateNodes, losesBackupKey, removeFromNode, removeKept } from "./remove_kept.ts";
 export { confirmIfHarmful, type ConfirmRollback } from "./confirm_rollback.ts";
 export { undoRelease } from "./undo_release.ts";
 export { beginRollback, type ReleaseHistory, releaseHistory } from "./roll_back_service.ts";
@@ -14,6 +13,7 @@ export {
   arrivalText,
   nodeReasonText,
   nodesIn,
+  onNodesText,
   progressCountText,
   takeoverText,
   upText,

@@ -3,6 +3,8 @@ import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";
+import { nodesIn } from "./status_text.ts";
+import type { KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
 import { attribute } from "./release_author.ts";
 
 const RECENT_CALL_MS = 1 * HOUR;
@@ -10,18 +12,29 @@ const RECENT_CALL_MS = 1 * HOUR;
 /** Removes a cluster-managed service from all nodes. With `species`, removes only that version of the service's API. */
 export async function removeKept(context: Context, service: string, species?: string): Promise<void> {
   const { agent } = context;
-  const before = species === undefined ? await agent.kept(service) : null;
+  const before = await agent.kept(service);
   if (species !== undefined) await warnOfCallers(context, service, species);
   await agent.remove(service, species);
   await attribute(context, { service });
   await (species === undefined ? followRollout(context, service) : settleKept(context, service));
   const withFiles = [...before?.holders.filter(({ hasData }) => hasData) ?? [], ...before?.copies ?? []];
-  const filesOn = [...new Set(withFiles.map(({ node }) => node))].sort();
-  context.emit({ kind: "removed", service, species, late: await lateNodes(agent), filesOn });
+  const filesOn = species === undefined ? [...new Set(withFiles.map(({ node }) => node))].sort() : [];
+  context.emit({ kind: "removed", service, species, late: await lateNodes(agent, before), filesOn });
+}
+
+/** Takes a pinned service off one of its nodes. It keeps its releases and secrets on the others. */
+export async function removeFromNode(context: Context, service: string, holder: KeptHolder): Promise<void> {
+  const { node, nodeId, state, hasData } = holder;
+  await context.agent.changeOn(service, nodeId, "remove");
+  await attribute(context, { service });
+  await followRollout(context, service);
+  const late = state === "missing" ? [node] : [];
+  context.emit({ kind: "removed", service, species: undefined, node, late, filesOn: hasData ? [node] : [] });
 }
 
 /** Returns the nodes that will apply a change only when they are back. */
-export async function lateNodes(agent: AgentClient): Promise<string[]> {
+export async function lateNodes(agent: AgentClient, kept: KeptService | null): Promise<string[]> {
+  if (kept?.isPinned) return nodesIn(kept, "missing").map(({ node }) => node);
   return (await agent.fleet()).nodes.filter(({ isLive }) => !isLive).map(({ name }) => name);
 }
 

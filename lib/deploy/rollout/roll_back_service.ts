@@ -1,11 +1,10 @@
 import { CellError } from "../../base/mod.ts";
 import type { DeployPreview, KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
-import { type AgentClient, requireKept } from "../../service/agent_client/mod.ts";
+import type { ServiceAgent } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import { brokenCallers, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { confirmIfHarmful, type ConfirmRollback } from "./confirm_rollback.ts";
-import { meansCluster } from "./means_cluster.ts";
 import { requireReleases } from "./node_release.ts";
 import { attribute } from "./release_author.ts";
 
@@ -23,13 +22,13 @@ export interface BegunRollback {
   readonly meetsNewerData: boolean;
 }
 
-/** Returns a service's releases. Throws like `meansCluster` and `requireReleases`. */
+/** Returns a service's releases. Throws like `requireReleases`. */
 export async function releaseHistory(
-  agent: AgentClient,
+  { agent, kept }: ServiceAgent,
   service: string,
   on: string | undefined,
 ): Promise<ReleaseHistory> {
-  if (await meansCluster(agent, service, on)) return { ...await requireKept(agent, service), isKept: true };
+  if (kept !== null) return { ...kept, isKept: true };
   const releases = await requireReleases(agent, service, on);
   const newest = (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
   return { releases, release: releases[0]!.number, isRollingOut: newest?.role === "candidate", isKept: false };

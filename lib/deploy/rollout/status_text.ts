@@ -1,11 +1,23 @@
-import { formatPercentage, nameList, nodesText } from "../../base/mod.ts";
+import { counted, formatPercentage, nameList, nodesText, onNode } from "../../base/mod.ts";
 import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
 import { keptFindings } from "../../service/findings/mod.ts";
 import type { ReleaseOptions } from "../model/mod.ts";
+import { nodesOf } from "../../service/agent_client/mod.ts";
 
-/** Formats the replica count: `2 of 3 up`, or `3 up, 2 wanted` while surplus instances are still running. */
+/** The maximum number of nodes that a line names. */
+const NAMED_MAX = 5;
+
+/** Formats the replica count: `3 instances up`, `2 of 3 up`, or `3 up, 2 wanted` while surplus instances still run. */
 export function upText({ up, wanted }: KeptService): string {
+  if (up === wanted) return `${counted(up, "instance")} up`;
   return up > wanted ? `${up} up, ${wanted} wanted` : `${up} of ${wanted} up`;
+}
+
+/** Names a service's nodes after a verb. It is empty for a service that runs only where the command was given. */
+export function onNodesText(kept: KeptService, on: string | undefined): string {
+  const nodes = nodesOf(kept).map(({ node }) => node);
+  if (kept.isPinned && nodes.length === 1) return onNode(on && nodes[0]);
+  return nodes.length === 0 ? "" : ` on ${nodes.length > NAMED_MAX ? `${nodes.length} nodes` : nameList(nodes)}`;
 }
 
 /** Describes how a new release is rolled out. The text follows "release N" in a message. */
@@ -32,7 +44,7 @@ export function answeringNodes({ holders }: KeptService): string[] {
  * instances of the old release.
  */
 export function progressCountText(kept: KeptService): string {
-  if (!kept.isRollingOut || kept.isStopped) return upText(kept);
+  if (!kept.isRollingOut || kept.isStopped) return `${kept.up} of ${kept.wanted} up`;
   const chosen = kept.holders.filter(({ wanted }) => wanted > 0);
   return `rolling out release ${kept.release}, ${nodesIn(kept, "up").length} of ${chosen.length} nodes done`;
 }

@@ -37,7 +37,7 @@ function previewOn(
     case "spread":
       return previewSpread(context, target, prepared, options);
     case "cluster":
-      return previewInCluster(context, prepared, options);
+      return previewInCluster(context, target.pinned, prepared, options);
   }
 }
 

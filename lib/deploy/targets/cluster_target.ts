@@ -11,6 +11,7 @@ import {
   reportOnStayUp,
   warnOfFiles,
   warnOfNodes,
+  warnOfNoOffer,
   warnOfSeparateFiles,
   warnOfTakeoverLosses,
   warnOfUnmigratedFiles,
@@ -20,6 +21,7 @@ import {
   type Context,
   type DeployContext,
   type DeployOptions,
+  type PinnedTarget,
   type Prepared,
   type PreviewedRelease,
   report,
@@ -30,13 +32,15 @@ import { attribute, authorOf, nodesIn, settleRelease, settleStoreMembers } from 
 import { checkStage } from "../stage/mod.ts";
 import { assertKeyCanBeShown } from "./backup_key.ts";
 import { provideStore } from "./data_store.ts";
+import { isLocalAgent } from "./node_target.ts";
 import { ableMembers, assertAgentReads } from "./unfit_nodes.ts";
 
 const ADVICE = "--parallel keeps the old species beside it, --force replaces it anyway";
 
-/** Previews a release of a kept service, and adds its replica count and placement to the request. */
+/** Previews a release of a service, and adds its replica count and its placement or node to the request. */
 export async function previewInCluster(
   context: DeployContext,
+  pinned: PinnedTarget | undefined,
   prepared: Prepared,
   options: DeployOptions,
 ): Promise<PreviewedRelease> {
@@ -45,7 +49,7 @@ export async function previewInCluster(
   const { service, config } = built;
   const request: KeepRequest = {
     ...prepared.request,
-    ...sizeOf(options, config.cluster, isInApp),
+    ...pinned === undefined ? sizeOf(options, config.cluster, isInApp) : pinned.named && { node: pinned.named },
     ...options.canary !== undefined && { canary: options.canary },
     ...options.leaveData && { leaveData: true },
   };
@@ -60,35 +64,38 @@ export async function previewInCluster(
   await checkStage(context, request.package, before);
   await assertKeyCanBeShown(context, built);
   await assertAgentReads(agent, request);
-  await ableMembers(context, (await agent.members()).filter(({ state }) => state === "alive"), request);
-  const preview = await sendAndPreview(context, prepared, request, before).catch((error: unknown) => {
+  const alive = (await agent.members()).filter(({ state }) => state === "alive");
+  // The agent refuses a pinned service that one of its nodes cannot run.
+  if (pinned === undefined) await ableMembers(context, alive, request);
+  const preview = await sendAndPreview(context, prepared, request, options, before).catch((error: unknown) => {
     if (!prepared.foundsStore || before !== null || !hasReason(error, "no-store")) throw error;
     return previewBeforeStore(context, request);
   });
   if (before?.copies !== undefined && !built.hasConfig) throw noConfigError(service);
-  if (before === null) {
+  if (before === null && pinned === undefined) {
     if (options.dryRun && !preview.isNew) {
       report(context, "would-adopt", service, `${service} would be taken over from a deployment by hand`);
     }
     const { allow, capsid } = packageManifest(request.package);
     await warnOfTakeoverLosses(context, request, { ...allow && { allow }, ...capsid && { capsid } });
   }
-  return { ...prepared, request, placement: { kind: "cluster" }, previews: [{ preview }] };
+  return { ...prepared, request, placement: { kind: "cluster", ...pinned && { pinned } }, previews: [{ preview }] };
 }
 
 /**
- * Previews the deploy. Under `--remote` it uploads the package first; the current release's package is uploaded only if
+ * Previews the deploy. To another machine it uploads the package first; the current release's package is uploaded only if
  * the node needs it.
  */
 async function sendAndPreview(
   context: Context,
   { built }: Prepared,
   request: KeepRequest,
+  options: DeployOptions,
   before: KeptService | null,
 ): Promise<DeployPreview> {
   const { agent } = context;
   const preview = () => namingBreaks(context, request.service, () => agent.previewKeep(request), ADVICE);
-  if (context.remote === undefined) return await preview();
+  if (isLocalAgent(context, options)) return await preview();
   const sendFirst = () => sendPackage(agent, built).then(preview);
   return await (before?.releases[0]?.package === built.sha256 ? preview().catch(sendFirst) : sendFirst());
 }
@@ -148,10 +155,13 @@ export async function releaseInCluster(
   const holders = nodesIn(kept, "up").map(({ node }) => node);
   if (data) await reportOnStayUp(context, service, data, holders);
   else await reportOnSiteOfStayUp(context, packageManifest(request.package), kept, holders);
-  if (packageManifest(request.package).image) await (await import("../images/mod.ts")).shipToCopies(context, release);
+  if (!kept.isPinned && packageManifest(request.package).image) {
+    await (await import("../images/mod.ts")).shipToCopies(context, release);
+  }
   await warnOfNodes(context, service, nodesIn(kept, "up"));
   if (!kept.isStopped) await reportOnRunning(context, release, answer, before, kept);
-  context.emit({ kind: "up-in-cluster", answer, kept });
+  if (kept.isPinned) await warnOfNoOffer(context, service, release.built.config);
+  await context.emit({ kind: "up-in-cluster", answer, kept });
 }
 
 /** Reports what is known only once a release runs on all its nodes. */

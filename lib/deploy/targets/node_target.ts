@@ -19,7 +19,7 @@ import {
 } from "../model/mod.ts";
 import { deployPackage, previewPackage, sendPackage } from "../packages/mod.ts";
 import { attribute, authorOf, followRelease, othersBeside, takeoverText } from "../rollout/mod.ts";
-import { settleRole } from "./role_hooks.ts";
+import { settleRole } from "./role_target.ts";
 import { assertAgentReads } from "./unfit_nodes.ts";
 
 /** Whether the agent of the context runs on this machine, with this home. */

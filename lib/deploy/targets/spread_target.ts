@@ -23,7 +23,7 @@ import {
 } from "../model/mod.ts";
 import { deployPackage, previewPackage, sendPackage } from "../packages/mod.ts";
 import { attribute, authorOf, progressText } from "../rollout/mod.ts";
-import { settleRole } from "./role_hooks.ts";
+import { settleRole } from "./role_target.ts";
 import { assertAll, assertNoneSkipped } from "./spread_outcome.ts";
 import { placeShares } from "./spread_shares.ts";
 

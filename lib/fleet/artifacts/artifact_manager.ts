@@ -78,7 +78,8 @@ export class ArtifactManager {
    */
   async spread(artifacts: ArtifactSet): Promise<Spread> {
     await this.hold(artifacts);
-    const waiting = rankSources(artifacts.package, this.options.cluster.others());
+    const waiting = rankSources(artifacts.package, this.options.cluster.others())
+      .filter(({ id }) => artifacts.holders?.includes(id) ?? true);
     const sources = [this.options.cluster.self().name];
     const refusals: { node: string; reason: string }[] = [];
     const addSource = async (): Promise<void> => {

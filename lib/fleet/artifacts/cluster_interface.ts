@@ -8,6 +8,8 @@ export interface ArtifactSet {
   readonly package: string;
   /** The hash that identifies the release's encrypted variables and secrets; undefined if it has none. */
   readonly settings?: string | undefined;
+  /** The ids of the only nodes that store it for others. @default any node */
+  readonly holders?: readonly string[] | undefined;
 }
 
 /** The artifact set of a release that the cluster keeps. */

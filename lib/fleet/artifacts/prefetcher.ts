@@ -84,7 +84,8 @@ export class Prefetcher {
       if (this.#isStopped) return true;
       const name = `${artifacts.package} ${artifacts.settings}`;
       const willing = nodes.filter((node) => node === self || this.cluster.isObeyedBy(artifacts.service, node.id));
-      const isSource = rankSources(artifacts.package, willing).indexOf(self) < SOURCE_COUNT;
+      const isSource = artifacts.holders?.includes(self.id) ??
+        rankSources(artifacts.package, willing).indexOf(self) < SOURCE_COUNT;
       if (isSource) await attempt(`hold ${name}`, () => this.tasks.hold(artifacts));
       const isReader = artifacts.isCurrent && artifacts.settings !== undefined &&
         this.cluster.readersOf(artifacts.service).some(({ id }) => id === self.id);

@@ -5,6 +5,7 @@
 import type { Release } from "./record_types.ts";
 import { attemptOf, type Plan, type Report } from "./service_plan.ts";
 import type { LocalState, Order } from "./supervisor_interface.ts";
+import { isPinned } from "./pinned_placement.ts";
 
 /**
  * Returns whether a release's `before_release` is due on node `self`, awaited from another node, or done; undefined if
@@ -23,7 +24,8 @@ export function beforeReleaseTurn(
   });
   // A release that only changes secrets does not run the `before_release` hook again, unless the release that it
   // replaces has the same code and was still on trial.
-  const isNew = release === trial && size.hasBeforeRelease && !plan.isRollback &&
+  const isFirstPinned = isPinned(size) && releases.length === 1;
+  const isNew = (release === trial || isFirstPinned) && size.hasBeforeRelease && !plan.isRollback &&
     (release.again === 0 || release.package !== releases[1]?.package);
   const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
   if (!isNew && !isPending && runners.length === 0 && !isOwed(plan, release)) return undefined;

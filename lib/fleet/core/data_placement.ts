@@ -43,7 +43,7 @@ export function areFilesLeft(size: Pick<SizeRecord, "moves">, id: string, status
  */
 export function isTakenOff(size: SizeRecord, node: MemberNode, status: NodeStatus): boolean {
   if (isMoveSource(size, node.id) && !isBackSinceMove(size, status)) return true;
-  if (node.spec === undefined || hasAttachedCopy(status)) return false;
+  if (node.spec === undefined || hasAttachedCopy(status) || size.pinned.length > 0) return false;
   return node.spec.isDrained || (size.movesId === NO_VERSION && unmetCondition(size.where, node.labels) !== undefined);
 }
 

@@ -1,4 +1,4 @@
-import { type Labels, unmetText, withBuiltInLabels } from "../../base/mod.ts";
+import { ID_LABEL, isPin, type Labels, unmetText, withBuiltInLabels } from "../../base/mod.ts";
 import type { Author, NodeSpec } from "./record_types.ts";
 import type { Candidate } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -49,7 +49,7 @@ export function membershipOf(
   return new Map([...known].map(([id, member]) => {
     const spec = records.table.get("node", "", id)?.body;
     const { region = "", zone = "", capacity = 0, labels = {} } = spec ?? {};
-    const all = withBuiltInLabels(labels, { node: member.name, region, zone });
+    const all = withBuiltInLabels({ ...labels, [ID_LABEL]: id }, { node: member.name, region, zone });
     return [id, { ...member, spec, region, zone, capacity, labels: all }];
   }));
 }
@@ -77,6 +77,8 @@ export function unfitness(node: MemberNode, where: readonly string[], authors: r
   if (node.spec === undefined) return "has not described itself yet";
   const nonManager = authors.find((author) => !obeys(node, author));
   if (nonManager !== undefined) return `does not have ${nonManager.name} among its managers`;
+  // A drain and the capacity steer the cluster's choice, and a pinned service leaves it none.
+  if (where.some(isPin)) return unmetText(where, node.labels);
   if (node.spec.isDrained) return "is drained";
   if (node.capacity === 0) return "has capacity 0";
   return unmetText(where, node.labels);

@@ -47,3 +47,5 @@ export { ROLLBACK_LABEL } from "./rollback_trial.ts";
 export { MANY_NODES } from "./service_node_count.ts";
 export { BATCH_RECORDS_MAX, offerOf } from "./record_exchange.ts";
 export { dataText, type FoundFiles } from "./change_refusals.ts";
+export { changedOn, isPinned, isPinnedTo, isStoppedOn, pinnedShares, pinnedTo, started } from "./pinned_placement.ts";
+export { changedSizing, DEFAULT_SIZING } from "./service_record_edits.ts";

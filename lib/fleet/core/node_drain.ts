@@ -38,11 +38,13 @@ export class NodeDrain {
     return { ...self.spec!, isDrained: true };
   }
 
-  /** The kept services that this node has, sorted. */
+  /** The services that the cluster has placed on this node, sorted. A pinned service stays through a drain. */
   held(): string[] {
     const { records, self } = this.core;
-    return this.core.keptNames().filter((service) => records.table.get("holding", service, self.id)?.body.isHeld)
-      .sort();
+    return this.core.keptNames().filter((service) =>
+      records.table.get("holding", service, self.id)?.body.isHeld &&
+      !desiredStateOf(service, records)?.size.pinned.length
+    ).sort();
   }
 
   /** Throws FAILED_PRECONDITION if one of these services cannot leave this node, which is drained already. */

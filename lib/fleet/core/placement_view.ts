@@ -5,6 +5,7 @@ import { type FutileFailover, futileFailover } from "./futile_failover.ts";
 import { preferredOwnerOf } from "./preferred_owner.ts";
 import type { DesiredState, Plan } from "./service_plan.ts";
 import { desiredStateOf } from "./service_planner.ts";
+import { isPinned, isPinnedTo } from "./pinned_placement.ts";
 
 /** Tells where kept services and their data belong, by the records that this node accepts. */
 export class PlacementView {
@@ -21,13 +22,13 @@ export class PlacementView {
   /** The records of a kept service, without the cost of placing it; undefined for any other name. */
   desiredState(service: string): DesiredState | undefined {
     const desired = desiredStateOf(service, this.core.records);
-    return desired?.code.releases.length && obeysAll(this.core.self, desired.authors) ? desired : undefined;
+    return desired?.code.releases.length && this.#counts(desired) ? desired : undefined;
   }
 
   /** The plan of a kept service. Undefined for any other service, including one whose first release failed. */
   plan(service: string): Plan | undefined {
     const plan = this.core.plan(service);
-    return plan?.releases.length && obeysAll(this.core.self, plan.authors) ? plan : undefined;
+    return plan?.releases.length && this.#counts(plan) ? plan : undefined;
   }
 
   /** Whether placement may choose node `id` for a kept service. */
@@ -58,10 +59,18 @@ export class PlacementView {
     if (plan === undefined) return current;
     const { context } = core;
     // A node keeps its copy if a user has moved the data there, or if the data is going to return there.
-    const isPinned = (id: string): boolean =>
+    const isChosenOwner = (id: string): boolean =>
       id === moveTargetOf(plan.size) || id === preferredOwnerOf(plan, core.extensions, context)?.node;
     const staysUp = (node: MemberNode): boolean =>
-      context.staysUp(node) || (current.includes(node.id) && isPinned(node.id));
+      context.staysUp(node) || (current.includes(node.id) && isChosenOwner(node.id));
     return copyNodesOf(plan, core.self, count, current, { ...context, staysUp });
+  }
+
+  /** Whether a service's records are its managers', and do not concern another service than this node has by that name. */
+  #counts({ service, size, authors }: DesiredState): boolean {
+    const { self, records } = this.core;
+    const isOther = isPinned(size) && !isPinnedTo(size, self.id) &&
+      records.table.get("holding", service, self.id)?.body.isByHand === true;
+    return !isOther && obeysAll(self, authors);
   }
 }

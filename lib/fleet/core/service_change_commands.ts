@@ -33,13 +33,14 @@ import {
   type VersionId,
 } from "./record_types.ts";
 import { canaryOf } from "./canary.ts";
-import { runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
+import { OLD_SPECIES_MAX, runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
 import { bundleNodesOf, unfitOf, waitText } from "./service_status_report.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { MOVES_MAX } from "./size_codec.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
+  adoptedCode,
   changedSizing,
   DEFAULT_SIZING,
   historyOf,
@@ -57,6 +58,7 @@ import { NodeDrain } from "./node_drain.ts";
 import { movedSizing } from "./service_move.ts";
 import { ROLLBACK_OBSERVE_MS, SECRETS_OBSERVE_MS_MIN } from "./rollback_trial.ts";
 import { tiedTo } from "./release_settings.ts";
+import { isPinned, pinnedShares } from "./pinned_placement.ts";
 
 /** The maximum number of kept services in a cluster. */
 export const KEPT_SERVICES_MAX = 1000;
@@ -142,6 +144,7 @@ export class ServiceChanges {
     const placeOf = ({ spread, where }: Sizing): string =>
       [spread, ...where.filter((condition) => condition !== SPECIES_CONDITION)].join();
     if (isKept && placeOf(after) === placeOf(before)) return after;
+    if (isPinned(after)) return { ...after, moves: [] };
     const reports = [...reportsOf(service, context).values()].filter(({ status }) => hasWantedData(status));
     const last = records.table.get("size", service)?.body;
     const leaving = this.#nodesLeft(service, after);
@@ -165,6 +168,7 @@ export class ServiceChanges {
       throw new CellError("RESOURCE_EXHAUSTED", `keeping ${service}: the cluster keeps ${KEPT_SERVICES_MAX} already`);
     }
     this.#assertObeyed(service);
+    if (isPinned(sizing)) return this.#assertPinsFit(service, sizing);
     const isAwaited = ({ node, status }: Report): boolean =>
       (status.isHeld || hasWantedData(status)) && unfitness(node, sizing.where, [self]) === undefined;
     const plan = this.current(service);
@@ -187,6 +191,7 @@ export class ServiceChanges {
       throw refusal(`keeping more than one replica of ${service}: ${waitText(plan, this.core.context)}`);
     }
     if (plan?.copies !== undefined && !sizing.hasCopies) assertOwnerStays(plan);
+    if (isPinned(sizing)) return this.#assertPinsHaveData(service, sizing, files);
     const left = this.#nodesLeft(service, sizing).filter(({ id }) => files.get(id) !== null);
     if (left.length === 0) return this.#assertNoEmptyFolder(service, sizing, files);
     const asked = sizing.where.filter((condition) => !isMachineTerm(condition));
@@ -218,9 +223,13 @@ export class ServiceChanges {
   }
 
   /** Throws FAILED_PRECONDITION if a service that is limited to one instance per node would need more. */
-  assertOnePerNode(service: string, { keep, where, isOnePerNode, policy }: Sizing): void {
+  assertOnePerNode(service: string, sizing: Sizing): void {
+    const { keep, where, isOnePerNode, policy } = sizing;
     if (!isOnePerNode) return;
     if (policy.length > 0) throw refusal(`keeping ${service} with a target for its load: ${ONE_PER_NODE_TEXT}`);
+    if (pinnedShares(sizing, this.core).some(({ replicas }) => replicas > 1)) {
+      throw refusal(`running several instances of ${service} on one node: ${ONE_PER_NODE_TEXT}`);
+    }
     const before = this.current(service)?.size;
     // Allow an unchanged replica count, even if too few nodes remain for it.
     if (before?.keep === keep && before.isOnePerNode) return;
@@ -272,12 +281,12 @@ export class ServiceChanges {
   /**
    * Returns the `CodeRecord` that tells the cluster to roll out a new release in waves. The new release replaces any
    * release that is still rolling out. If only secrets change, `again` is the number of the release whose code is
-   * reused; otherwise it is 0.
+   * reused; otherwise it is 0. Without `observeMs`, the release has no trial and stays if it fails.
    */
   release(
     service: string,
     releaseSpec: ReleaseSpec,
-    observeMs: number,
+    observeMs: number | undefined,
     again: number = 0,
     { parallel = false, canary }: Pick<KeepRequest, "parallel" | "canary"> = {},
   ): CodeRecord {
@@ -288,7 +297,7 @@ export class ServiceChanges {
     const share = amended && canaryOf(amended)?.share;
     const trial = amended !== undefined && (share !== undefined || amended.isRollback)
       ? { observeMs: amended.code.observeMs, canary: share }
-      : { observeMs: again === 0 ? observeMs : Math.max(observeMs, SECRETS_OBSERVE_MS_MIN), canary };
+      : { observeMs: again === 0 ? observeMs : Math.max(observeMs ?? 0, SECRETS_OBSERVE_MS_MIN), canary };
     return this.#code(service, releaseSpec, { again, beside, ...trial });
   }
 
@@ -384,6 +393,21 @@ export class ServiceChanges {
     return this.#code(service, { ...earlier, settings }, arrival);
   }
 
+  /** Returns the first records of a service that nodes run already. `beside` are the numbers of its old species. */
+  adopt(
+    service: string,
+    sizing: Sizing,
+    releases: readonly Omit<Release, "id">[],
+    beside: readonly number[],
+  ): Change {
+    if (beside.length > OLD_SPECIES_MAX) {
+      throw refusal(`it has more than ${OLD_SPECIES_MAX} old species. End one: cell rm ${service} --species SPECIES`);
+    }
+    const [newest, ...older] = releases.map((release) => ({ ...release, id: this.newId() }));
+    const history = [{ ...newest!, ...beside.length > 0 && { beside } }, ...older];
+    return [...this.resize(service, sizing), adoptedCode(this.core.records.table.get("code", service)?.body, history)];
+  }
+
   remove(service: string): Change {
     const { code } = this.require(service);
     this.#assertObeyed(service);
@@ -406,7 +430,8 @@ export class ServiceChanges {
     const size = nextSize(undefined, sizing, this.newId());
     const reports = reportsOf(service, context);
     const [only, other] = dataReportsOf(size, reports.values());
-    const isPlacedByFiles = plan !== undefined && plan.releases.length > 0 && plan.copies === undefined;
+    const isPlacedByFiles = plan !== undefined && plan.releases.length > 0 && plan.copies === undefined &&
+      !isPinned(plan.size);
     const home = isPlacedByFiles ? plan.dataNode : other === undefined ? only?.node : undefined;
     if (home === undefined || files.get(home.id) === null || isSingle(sizing)) return;
     if (isPlacedByFiles && sizing.keep === plan.size.keep && Bun.deepEquals(sizing.moves, plan.size.moves)) return;
@@ -417,6 +442,36 @@ export class ServiceChanges {
     if (empty === undefined && (sizing.keep !== "every-node" || others.length > 0)) return;
     const why = `${empty?.name ?? "a node that joins"} would start without its data, so callers would see two sets`;
     throw refusal(`keeping ${service} on several nodes: ${why}: ${dataText(service, home, files.get(home.id))}`);
+  }
+
+  /** Throws if a node of a pinned service cannot run it. A change that keeps the conditions needs no check. */
+  #assertPinsFit(service: string, sizing: Sizing): void {
+    const { membership, self } = this.core;
+    if (Bun.deepEquals(this.current(service)?.size.where, sizing.where)) return;
+    const unfit = pinnedShares(sizing, this.core).map(({ node }) => membership.get(node)!).flatMap((node) => {
+      const reason = unfitness(node, sizing.where, [self]);
+      return reason === undefined ? [] : [{ node: node.name, reason }];
+    });
+    if (unfit.length > 0) throw unfitError(`deploying ${service}: not each of its nodes fits`, unfit);
+  }
+
+  /** Throws if a pinned service would get a node with an empty folder, while its data is on another one. */
+  #assertPinsHaveData(service: string, sizing: Sizing, files: FoundFiles): void {
+    const { context, membership, self } = this.core;
+    const reports = reportsOf(service, context);
+    const hasFiles = (id: string): boolean =>
+      files.has(id) ? files.get(id) !== null : !!reports.get(id)?.status.hasData;
+    const running = this.current(service)?.shares;
+    const empty = pinnedShares(sizing, this.core).find(({ node }) => !running?.has(node) && !hasFiles(node));
+    // Another owner's node may have files of an unrelated service by this name.
+    const home = reports.values().find(({ node, status }) =>
+      (status.isHeld || status.isDataWanted) && hasFiles(node.id) && obeys(node, self)
+    )?.node;
+    if (empty === undefined || home === undefined) return;
+    throw refusal(
+      `deploying ${service} on ${membership.get(empty.node)!.name}: it would start there without its data: ` +
+        `${dataText(service, home, files.get(home.id))}. --leave-data starts it with an empty folder`,
+    );
   }
 
   /** Whether a failed rollback to `earlier` can be undone. */

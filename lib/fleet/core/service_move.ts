@@ -1,4 +1,4 @@
-import { NOT_REACHABLE } from "../../base/mod.ts";
+import { isPin, NOT_REACHABLE } from "../../base/mod.ts";
 import { areMutualManagers, copyWaitText, hasUsableCopy, reachOf } from "./copy_placement.ts";
 import { dataReportsOf, leftCopiesOf } from "./data_placement.ts";
 import type { FleetState } from "./fleet_state.ts";
@@ -6,11 +6,12 @@ import { isSingle, type SizeRecord, type Sizing, type VersionId } from "./record
 import { filesAtTargetText } from "./service_status_report.ts";
 import { MOVES_MAX } from "./size_codec.ts";
 import { unfitness } from "./fleet_membership.ts";
-import { movesAfter } from "./service_record_edits.ts";
-import type { Plan } from "./service_plan.ts";
+import { changedSizing, movesAfter } from "./service_record_edits.ts";
+import { type Plan, type PlanContext } from "./service_plan.ts";
 import { planOf } from "./service_planner.ts";
 import { trialAfterMove } from "./size_trial.ts";
 import { dataText, type FoundFiles, refusal, stoppedText } from "./change_refusals.ts";
+import { changedOn, isPinned, isPinnedTo } from "./pinned_placement.ts";
 
 /** A `cell move` between two nodes, given by id. */
 export interface MoveRequest {
@@ -41,7 +42,7 @@ export function movedSizing(
     const names = [...plan.ownShares.keys()].map((id) => context.membership.get(id)!.name).sort();
     refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
   }
-  const where = [...plan.size.where, ...plan.before?.size.where ?? []];
+  const where = [...plan.size.where, ...plan.before?.size.where ?? []].filter((condition) => !isPin(condition));
   const reason = target?.isLive ? unfitness(target, where, [...plan.authors, self]) : `is ${NOT_REACHABLE}`;
   if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
   if (plan.copies !== undefined) {
@@ -52,6 +53,7 @@ export function movedSizing(
   } else if (!leavesData && (plan.dataNode === source || plan.reports.get(from)?.status.hasData)) {
     refuse(`${dataText(service, source!, files.get(from))}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
   }
+  if (isPinned(plan.size)) return movedPins(plan, from, to, context);
   const movesId = newId();
   const sharesWith = (moves: SizeRecord["moves"]) =>
     planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
@@ -69,4 +71,17 @@ export function movedSizing(
   const made = moves.filter((move) => !plan.size.moves.includes(move) && !(keepsSource && move.node === from));
   const trial = plan.size.trial && trialAfterMove(plan.size.trial, from, to, made, movesId);
   return { ...plan.size, moves, movesId, trial };
+}
+
+/** Gives the instances of a pinned service on `from` to `to`, also in the settings that a failed release brings back. */
+function movedPins({ size, ownShares }: Plan, from: string, to: string, context: PlanContext): Sizing {
+  const replicas = ownShares.get(from)! + (ownShares.get(to) ?? 0);
+  const moved = (before: Sizing): Sizing => {
+    if (!isPinnedTo(before, from)) return before;
+    const both = changedSizing(before, changedOn(before, context, to, { replicas, isStopped: before.isStopped }));
+    return changedSizing(both, changedOn(both, context, from, undefined));
+  };
+  const { trial } = size;
+  const sizing = moved(size);
+  return { ...sizing, trial: trial && { ...trial, keep: sizing.keep, before: moved(trial.before) } };
 }

@@ -102,6 +102,12 @@ export interface Plan extends DesiredState {
   readonly nextAtMs: number;
 }
 
+/** The part of a plan that says which nodes run the service. */
+export type Placement = Omit<
+  Plan,
+  keyof DesiredState | "reports" | "trial" | "isRollback" | "before" | "failure" | "releases"
+>;
+
 /** The signer of a record, then its author if that is another node. Only the signer vouches for the author's name. */
 export function authorsOf({ writer, author }: Signed, records: RecordStore): Author[] {
   const signer = { id: writer, name: records.nameOf(writer) };

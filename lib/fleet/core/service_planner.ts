@@ -21,6 +21,7 @@ import {
   type DesiredState,
   isHeard,
   isUndoneRelease,
+  type Placement,
   type Plan,
   type PlanContext,
   type Report,
@@ -28,6 +29,7 @@ import {
 } from "./service_plan.ts";
 import { isUntouchedByTrial, passedSize, undoneSize } from "./size_trial.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
+import { isPinned, pinnedPlacement } from "./pinned_placement.ts";
 
 /** The margin for comparing times from the clocks of two nodes. */
 const USUAL_SKEW_MS = 5 * SECOND;
@@ -61,6 +63,21 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   // During a canary, the previous release serves nearly all calls for minutes, so it has to keep autoscaling.
   const extras = code.canary === undefined ? undefined : recorded.extras;
   const before = size.trial && planOf({ ...desired, size: undone, extras }, context);
+  const isRollback = trial !== undefined && isRollbackOnTrial(code);
+  const placed = isPinned(size) && releases.length > 0
+    ? pinnedPlacement(desired, context)
+    : freePlacement(desired, releases, reports, context);
+  return { ...desired, ...placed, reports, trial, isRollback, before, failure, releases };
+}
+
+/** Chooses the nodes of a service with placement, and those that stand in for the ones that cannot run it. */
+function freePlacement(
+  desired: DesiredState,
+  releases: Plan["releases"],
+  reports: Plan["reports"],
+  context: PlanContext,
+): Placement {
+  const { code, size } = desired;
   const copies = releases.length === 0 ? undefined : copyPlanOf(desired, reports, context);
   const dataNode = releases.length === 0 || copies !== undefined ? undefined : dataNodeOf(size, [...reports.values()]);
   const pins = copies?.candidates.map(({ id }) => ({ node: id, replicas: 1 })) ??
@@ -115,14 +132,12 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const missing = candidates.filter((node) => !node.isLive);
   const nextAtMs = Math.min(...missing.map((node) => replacedAtMs({ size, dataNode }, node)));
   const live = [...shares.keys()].filter(isLive);
-  const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode, copies };
-  const isRollback = trial !== undefined && isRollbackOnTrial(code);
-  return { ...desired, ...placed, reports, trial, isRollback, before, failure, releases, nextAtMs };
+  return { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode, copies, nextAtMs };
 }
 
 /** When the replicas of a missing node go to other nodes; Infinity for never. */
 export function replacedAtMs({ size, dataNode }: Pick<Plan, "size" | "dataNode">, node: MemberNode): number {
-  return node.id === dataNode?.id ? Infinity : node.goneSinceMs + size.replaceAfterMs;
+  return node.id === dataNode?.id || isPinned(size) ? Infinity : node.goneSinceMs + size.replaceAfterMs;
 }
 
 /** Returns the nodes on which `wanted` would put replicas if all nodes were up, and the first one stayed on `home`. */

@@ -33,6 +33,7 @@ import {
 } from "./service_plan.ts";
 import { MISMATCH_TEXT, mismatchOf } from "./settings_repair.ts";
 import { isStranded } from "./substitute_nodes.ts";
+import { isPinned, isStoppedOn } from "./pinned_placement.ts";
 
 /**
  * Surplus replicas stop once all chosen nodes have been up for this long. By then callers know the new instances, and
@@ -108,7 +109,13 @@ export class ServiceReconciler {
   step(plan: Plan, self: MemberNode, local: LocalState | undefined): NodeStatus | undefined {
     const nowMs = this.options.steadyMs();
     const own = plan.reports.get(self.id)?.status;
-    const input = { plan, self, local, before: own ?? EMPTY_STATUS };
+    const isStopped = isStoppedOn(plan.size, self.id);
+    const input = {
+      plan: isStopped ? { ...plan, size: { ...plan.size, isStopped } } : plan,
+      self,
+      local,
+      before: own ?? EMPTY_STATUS,
+    };
     this.tracker.follow(plan, nowMs);
     this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs);
     const status = this.#withCopy(input, this.#act(input, nowMs));
@@ -144,7 +151,8 @@ export class ServiceReconciler {
     if (isObeyed) this.#wantLease(input);
     if (isObeyed) this.#tidy(input);
     if (isObeyed && !isChosen && this.#awaitsRetry(input, nowMs)) return this.#status(input, before);
-    const isSpared = plan.releases.length === 0 && isByHand && !local.canGoBack;
+    // A node's own service may only share its name with one that is pinned to other nodes.
+    const isSpared = (plan.releases.length === 0 || (isPinned(plan.size) && !isChosen)) && isByHand && !local.canGoBack;
     if (!isObeyed || (!isChosen && local === undefined) || isSpared) {
       this.#action.reset();
       if (local?.isHeldBack) this.options.host.resume(this.service);
@@ -159,7 +167,8 @@ export class ServiceReconciler {
     // return.
     const isUnneeded = hasSurplus && (areChosenUp(plan) || (isWaitingForFiles(plan) && !isFirstTrial(plan)));
     this.#upSinceMs = isUnneeded ? Math.min(this.#upSinceMs, nowMs) : Infinity;
-    const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
+    // A pinned service shrinks on each node by itself, so there is no other node to wait for.
+    const mayEnd = (isChosen && isPinned(plan.size)) || this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
     if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
     // A node that the placement did not choose, and whose release has failed or left the history, has no release to
     // fall back to. Its instances keep serving until the chosen nodes are up, but stop at once if those nodes need the
@@ -420,9 +429,9 @@ export class ServiceReconciler {
       isLeaving: !plan.shares.has(self.id),
       hasLease: this.#wantsLease === true && this.options.leases.holds(this.service),
       hasData: local?.hasData ?? this.options.host.hasData(this.service) ?? before.hasData,
-      isDataWanted: isOwn ? isSingle(plan.size) : isDataStillWanted(input),
+      isDataWanted: isOwn ? isSingle(plan.size) || plan.size.pinned.length === 1 : isDataStillWanted(input),
       isByHand: false,
-      isTakenOver: isNew ? isByHand : before.isTakenOver && !isReplaced,
+      isTakenOver: isNew ? isByHand && !isPinned(plan.size) : before.isTakenOver && !isReplaced,
       emptyAfter: isNew ? this.#dataLeftOn(input) : isReplaced && !isUndone ? "" : before.emptyAfter,
       sinceMs: !isNew ? before.sinceMs : Math.floor(isOld ? local.createdAtMs : this.options.wallMs()),
     };
@@ -511,6 +520,6 @@ function isDataStillWanted({ plan, self, local, before }: StepInput): boolean {
     return isUnknown || wasInUse || (before.isDataWanted && !(before.isHeld && isTakenOff(plan.size, self, before)));
   }
   if (plan.copies !== undefined && before.copy?.state === "owner") return true;
-  if (!isSingle(plan.size) || isTakenOff(plan.size, self, before)) return false;
+  if (!isSingle(plan.size) || isPinned(plan.size) || isTakenOff(plan.size, self, before)) return false;
   return before.isDataWanted || isByHand || (isUnknown && isFirstTrial(plan));
 }

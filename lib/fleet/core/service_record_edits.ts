@@ -71,6 +71,23 @@ export function nextCode(before: CodeRecord | undefined, edit: ReleaseEdit): Cod
   };
 }
 
+/** The first code record of a service whose `releases`, newest first, have run already. */
+export function adoptedCode(before: CodeRecord | undefined, releases: readonly Release[]): CodeRecord {
+  const { id, number } = releases[0]!;
+  // Each release counts as a generation, or `lifeOf` would take the service for an earlier one of its name.
+  const generation = (before?.generation ?? 0) + number;
+  const history = { releases: releases.slice(0, RELEASES_KEPT), lastNumber: number };
+  return {
+    kind: "code",
+    ...lineageAfter(before, id),
+    generation,
+    phase: "done",
+    ...history,
+    observeMs: 0,
+    failure: undefined,
+  };
+}
+
 /** Leaves out each release whose successor has the same code and variables, such as after a change of secrets. */
 export function withoutRepeats(releases: readonly Release[]): Release[] {
   return releases.filter(({ number }, index) => releases[index - 1]?.again !== number);

@@ -31,7 +31,10 @@ import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 import { areChosenUp, attemptOf, hasPassed, isFirstTrial, type Plan, type PlanContext } from "./service_plan.ts";
 import { replacedAtMs } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
+import { isPinned, isPinnedTo, isStoppedOn } from "./pinned_placement.ts";
 
+/** Why a pinned service runs nowhere. It is no fault, since a user has removed the node. */
+const NO_NODE_LEFT = "its node has left the cluster. cell deploy starts it anew, and cell rm removes it";
 const SILENT = `it has not reported for ${SILENCE_MS_MAX / SECOND} s`;
 
 /** The status of a kept service, as commands show it. */
@@ -57,14 +60,15 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const facts = {
     name,
     ...size.isStaged && { stage: stageSuffix(name) ?? "" },
+    ...isPinned(size) && { isPinned: true as const },
     keep: size.keep,
     spread: size.spread,
     where: size.where.filter((condition) => !isMachineTerm(condition)),
-    replaceAfterMs: size.replaceAfterMs === Infinity ? null : size.replaceAfterMs,
+    replaceAfterMs: size.replaceAfterMs === Infinity || isPinned(size) ? null : size.replaceAfterMs,
     minReplicas: size.minReplicas ?? null,
     maxReplicas: size.maxReplicas ?? null,
     isStopped: size.isStopped,
-    wanted: shares.size > 0 ? plan.wanted : typeof size.keep === "number" ? size.keep : 1,
+    wanted: shares.size > 0 || isPinned(size) ? plan.wanted : typeof size.keep === "number" ? size.keep : 1,
     up: sum(holders.map(({ up }) => up)),
     release: releases[0]?.number ?? null,
     isRollingOut,
@@ -122,6 +126,7 @@ function lacksFirstOwner(plan: Plan): boolean {
 /** The nodes that get no replica of a service, and why. */
 export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, context: PlanContext): UnfitNode[] {
   return [...context.membership.values()].flatMap((node) => {
+    if (isPinned(size) && !isPinnedTo(size, node.id)) return [];
     const absence = context.hasBundles?.(node.id) ? "is reached only by bundles" : `is ${NOT_REACHABLE}`;
     const reason = node.isLive ? unfitness(node, size.where, authors) : absence;
     return reason === undefined ? [] : [{ node: node.name, reason }];
@@ -250,7 +255,7 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
     const failing = plan.live.flatMap((id) => plan.reports.get(id) ?? []).find((one) => failsToRestart(one, size));
     return failing === undefined ? ["waiting"] : ["skipped", `its restart waits for that of ${failing.node.name}`];
   }
-  return [!isSettled || replicas < share ? "starting" : size.isStopped ? "stopped" : "up"];
+  return [!isSettled || replicas < share ? "starting" : isStoppedOn(size, node.id) ? "stopped" : "up"];
 }
 
 /**
@@ -288,7 +293,7 @@ function findingsOf(
       ? []
       : [{ code: "no-release", text: `no release runs: release ${undone.release} failed on ${undone.node}` }];
   }
-  if (plan.shares.size === 0) return [unplacedFinding(unfit, plan, context)];
+  if (plan.shares.size === 0) return isPinned(plan.size) ? [] : [unplacedFinding(unfit, plan, context)];
   // A minority seldom reaches the store, which grants the lease.
   const cause = keep === "exactly-one" && isMinority(usualReachOf(context)) ? { causedBy: absentNodesOf(context) } : {};
   const ofNodes = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }): KnownFinding[] => {
@@ -357,6 +362,7 @@ function notesOf(
     ...(undone === null || (release === null && byHand.length === 0)
       ? []
       : [`release ${undone.release} was undone: it failed on ${undone.node}`]),
+    ...isPinned(plan.size) && release !== null && plan.shares.size === 0 ? [NO_NODE_LEFT] : [],
     ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
     ...empty.map(({ node, status }) => `${node.name} started without the data on ${status.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) =>

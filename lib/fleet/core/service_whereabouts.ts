@@ -8,6 +8,7 @@ import type { FleetCore } from "./fleet_core.ts";
 import { type Report, reportsOf } from "./service_plan.ts";
 import { waitText } from "./service_status_report.ts";
 import { reachOf } from "./copy_placement.ts";
+import { isPinned, isStoppedOn } from "./pinned_placement.ts";
 
 /** The maximum number of nodes listed in a message. */
 const NAMED_MAX = 3;
@@ -72,20 +73,23 @@ function plainAbsenceOf(service: string, core: FleetCore): Absence | undefined {
     if (deployed.length === 0) return undefined;
     return { message: `${service} is deployed on ${awayText(namesOf(deployed))}`, isAway: true };
   }
-  if (plan.size.isStopped) return undefined;
+  if (plan.size.isStopped || (isPinned(plan.size) && plan.shares.size === 0)) return undefined;
   const absent = isMinority(reachOf(context)) ? `is ${NOT_REACHABLE}` : "does not run";
   const wait = waitText(plan, context);
   if (wait !== undefined) return { message: `${service} ${absent}: ${wait}`, isAway: true };
   const namesOfIds = (ids: Iterable<string>) => [...ids].map((id) => context.membership.get(id)!.name).sort();
-  if (plan.live.length > 0) {
+  const running = plan.live.filter((id) => !isStoppedOn(plan.size, id));
+  if (running.length > 0) {
     const reasons = core.report(plan).service.holders.flatMap(({ node, reason }) =>
       reason === null ? [] : [`; ${node}: ${reason.split("\n")[0]}`]
     );
-    const nodes = abbreviatedList(namesOfIds(plan.live));
+    const nodes = abbreviatedList(namesOfIds(running));
     return { message: `${service} is starting on ${nodes}${reasons.slice(0, NAMED_MAX).join("")}`, isAway: false };
   }
   const held = [...plan.reports.values()].filter(({ node, status }) => status.isHeld && !node.isLive);
-  const awaited = plan.shares.size > 0 ? namesOfIds(plan.shares.keys()) : namesOf(held);
+  const awaited = plan.shares.size > 0
+    ? namesOfIds(plan.shares.keys().filter((id) => !isStoppedOn(plan.size, id)))
+    : namesOf(held);
   const why = awaited.length > 0 ? `it waits for ${awayText(awaited)}` : core.report(plan).service.problems.join("; ");
   return { message: `${service} ${absent}: ${why}`, isAway: true };
 }

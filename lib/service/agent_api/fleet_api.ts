@@ -15,6 +15,11 @@ export type Spread = "region" | "zone" | "node";
  * N`.
  */
 export interface KeepRequest extends ScaledDeployRequest {
+  /**
+   * The id of a node for a service without placement, which stays on its nodes: its first one, or a further one.
+   * `replicas` then counts that node's instances.
+   */
+  node?: string;
   keep?: Keep;
   spread?: Spread;
   /** Conditions on the labels of a node: "key=value" or "key!=value". */
@@ -34,6 +39,9 @@ export interface KeepRequest extends ScaledDeployRequest {
   /** The share of the cluster's calls that the release gets for `observeMs`, before it rolls out: above 0, at most 1. */
   canary?: number | undefined;
 }
+
+/** A change of a pinned service on one of its nodes. A number is the count of its instances there. */
+export type NodeChange = number | "stop" | "restart" | "remove";
 
 /** The result of `keep` and `rollback`. */
 export interface KeepAnswer {
@@ -132,6 +140,10 @@ export interface KeptService {
   name: string;
   /** The service's stage; absent in production. */
   stage?: string;
+  /** Set if the service has no placement, and stays on the nodes where it was deployed. */
+  isPinned?: true;
+  /** The milliseconds for which its last change left it without an instance on the answering node, if it did. */
+  gapMs?: number;
   keep: Keep;
   spread: Spread;
   where: string[];
@@ -245,6 +257,8 @@ export interface Whereabouts {
   filesOn: string[];
   /** Whether it has files in `data/` on this node. */
   hasFilesHere?: boolean;
+  /** Set if a deploy can pin the service to this node. Otherwise the name is, or would be, the node's own. */
+  canPin?: true;
   /** The service's stage. It is still set after the service is removed, because its processes may still be stopping. */
   stage?: string;
 }
@@ -308,6 +322,11 @@ export interface FleetApi {
    * Throws ABORTED unless the newest release has the package `sha256`, and like `rollback`.
    */
   undoRelease(service: string, sha256: string): Promise<KeepAnswer>; // @remote
+  /**
+   * Changes a pinned service on the node with the id `node`. Only that node's agent can restart running instances.
+   * Throws NOT_FOUND unless the service is pinned to the node, and FAILED_PRECONDITION for the removal of its last one.
+   */
+  changeOn(service: string, node: string, change: NodeChange): Promise<void>; // @remote
   /** Gives the replicas of one node to another. Throws FAILED_PRECONDITION where data would stay behind, or `to` does not fit. */
   move(service: string, from: string, to: string, leaveData: boolean): Promise<void>; // @remote
   /**

@@ -33,3 +33,4 @@ export { assertNotAway, otherNodesWith, runsOn, sayingWhere, servicesElsewhere }
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
 export * from "./service_owners.ts";
+export * from "./service_agent.ts";

@@ -67,6 +67,12 @@ export const PLACEMENT_RULES = {
     meaning: "Two sets of a service's files have taken writes.",
     advice: "Copy what you need from the unused set, and move that set away.",
   },
+  "not-adopted": {
+    severity: "warning",
+    isPerNode: true,
+    meaning: "A node runs a service of its own, which the cluster cannot adopt. Commands there reach only that node.",
+    advice: "Do what the finding says. Usually two nodes run different code, variables or secrets under one name.",
+  },
   "secrets-not-merged": {
     severity: "warning",
     fails: "cluster",

@@ -82,7 +82,7 @@ export const DEPLOY_RULES = {
 
   // The target
   "backup-key-missing": warning("Deploy without `--detach`, which makes the key."),
-  "cluster-table-unused": warning("Set `keep` in `[cell.cluster]`, and leave out `--on`."),
+  "cluster-table-unused": warning("Leave out `--on`, so that the cluster places the service."),
   "copies-dropped": warning("Deploy with `[cell.data]` to have copies again."),
   "instances-share-node": warning("Add nodes, so that each instance has its own."),
   "keep-changed": note("Change `keep` in `cell.toml` if the former number was right."),

@@ -2,10 +2,12 @@ import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../../service/agent_api/mod.ts";
 import { CellError, counted, programsIn } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import type { DeployPort, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
+import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
 import { assertServiceName, assertUserServiceName } from "../../../host/home/mod.ts";
 import {
   assertDatabasesArrive,
+  assertHasProgram,
+  assertRunsHere,
   assertStaysWritable,
   conditionsOfPackage,
   packageManifest,
@@ -19,8 +21,11 @@ import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { compareServedSchemas, MOVED_NAMES_ADVICE } from "../../../service/proxy_protocol/mod.ts";
 import {
   assertCanaryRequest,
+  assertKeepsFiles,
+  assertMayStart,
   codeOf,
   comparedManifest,
+  idleSettingWarnings,
   type LocalServices,
   type ProtectedPackage,
   protectedPackage,
@@ -28,7 +33,7 @@ import {
   variablesOfRequest,
   waitForSecretsTrial,
 } from "../../services/mod.ts";
-import { checkBounds } from "../../deployed/mod.ts";
+import { checkBounds, unknownServiceError } from "../../deployed/mod.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import type { ServiceFiles } from "./service_files.ts";
@@ -39,6 +44,7 @@ export class DeployChecks implements DeployPort {
   constructor(
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
+    private readonly fleet: Fleet,
     private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver" | "inheritedConditions">,
     private readonly files: ServiceFiles,
   ) {
@@ -56,6 +62,10 @@ export class DeployChecks implements DeployPort {
     this.local.assertOpen(`deploying ${service}`);
     assertUserServiceName(service);
     checkBounds(request);
+    if (request.mode === "swap" && !await this.fleet.isKept(service) && !this.local.supervisor.deployed.get(service)) {
+      const advice = " Deploy it first: cell deploy FILE";
+      throw unknownServiceError(`swapping ${service}: `, service, this.local.supervisor.deployed, advice);
+    }
     const { species, swap } = await codeOf(request, "kept");
     assertCanaryRequest(request, swap);
     // A built-in service (role) cannot have a canary. Roles restrict callers that run in a sandbox, and could not
@@ -70,6 +80,26 @@ export class DeployChecks implements DeployPort {
     await waitForSecretsTrial(this.local.supervisor, service);
     await this.assertHostsFree(service, request.package, request.takesHostsFrom ?? []);
     return species;
+  }
+
+  async checkHere(request: KeepRequest, env: KeepRequest["env"]): Promise<string[]> {
+    const { service, package: sha256 } = request;
+    const manifest = packageManifest(sha256);
+    const running = this.local.supervisor.deployed.get(service)?.releases.at(-1);
+    assertRunsHere(manifest);
+    await assertMayStart(request);
+    const { sealed = await this.local.sealed.waiting(service), predatesSandbox } = running?.marks ?? {};
+    const variables = env ?? await this.local.sealed.variablesOf(service, { env: {}, marks: { sealed } });
+    // A secret may set another PATH.
+    if (!(await this.local.sealed.secretNames(service, sealed)).includes("PATH")) assertHasProgram(manifest, variables);
+    if (!request.force) assertKeepsFiles(request, running?.package, running?.package !== sha256);
+    if (running?.package !== sha256) {
+      const marks = manifest.capsid === undefined ? { predatesSandbox } : {};
+      this.local.supervisor.sandboxes?.admit(service, { package: sha256, marks });
+    }
+    const isNetworkOff = this.cluster.network === undefined;
+    return idleSettingWarnings({ service, manifest, keptOrigin: undefined, isNetworkOff })
+      .map((line) => `${service}: ${line}`);
   }
 
   async variablesOf(request: KeepRequest, tried: Release | undefined): Promise<RequestVariables> {
@@ -142,7 +172,7 @@ export class DeployChecks implements DeployPort {
     const [current] = kept;
     const schema = await packageSchema(sha256);
     const manifest = packageManifest(sha256);
-    if (current !== undefined && manifest.tree?.writable !== undefined) {
+    if (current !== undefined && manifest.tree?.writable !== undefined && !this.#isOnlyHere(service)) {
       const before = await this.#manifestOf(service, current.package).catch(() => undefined);
       if (before !== undefined) assertStaysWritable(before, manifest);
       assertDatabasesArrive(before, manifest);
@@ -209,6 +239,12 @@ export class DeployChecks implements DeployPort {
     if (old === undefined) return undefined;
     await this.#manifestOf(service, old.package);
     return await packageSchema(old.package);
+  }
+
+  /** Whether a service is pinned to this node alone, so that `checkHere` sees all its files. */
+  #isOnlyHere(service: string): boolean {
+    const pinned = this.fleet.desiredState(service)?.size.pinned ?? [];
+    return pinned.length === 1 && pinned[0]!.node === this.fleet.view?.self.id;
   }
 
   async #manifestOf(service: string, sha256: string): Promise<ReturnType<typeof packageManifest>> {

@@ -2,9 +2,11 @@ import { existsSync } from "node:fs";
 import {
   abridged,
   FORMAT_8_CONDITION,
+  isPin,
   type Labels,
   lackedFeatureText,
   NOT_REACHABLE,
+  pinnedNodesIn,
   toCellError,
   unmetCondition,
 } from "../../../base/mod.ts";
@@ -147,10 +149,12 @@ export class FleetArtifacts implements ArtifactsPort {
     const { service } = release;
     const sealed = await this.#seal(release, { ...change, service, readers: this.#readersOf(release) });
     const { settings, warnings } = await this.#guardReusedKey({ ...release, settings: sealed });
-    const spread = await this.manager.spread({ ...release, settings });
+    const holders = holdersOf(release);
+    const spread = await this.manager.spread({ ...release, settings, holders });
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     }
+    if (holders !== undefined) return { settings, warnings };
     // Leave nodes that are too old for the package's format out of the warning about missing copies. They cannot store
     // the package, and the deploy already names them.
     const ofFormat = release.where.filter((condition) => lackedFeatureText(condition) !== undefined);
@@ -257,6 +261,7 @@ export class FleetArtifacts implements ArtifactsPort {
       const current = this.options.current(release.service);
       return {
         ...release,
+        holders: holdersOf(release),
         isCurrent: current?.package === release.package && current.settings === release.settings,
       };
     }));
@@ -265,6 +270,11 @@ export class FleetArtifacts implements ArtifactsPort {
   #readersOf({ where }: ReleaseArtifacts): ArtifactNode[] {
     return this.options.nodes().filter(({ labels }) => unmetCondition(where, labels) === undefined);
   }
+}
+
+/** No other node takes a pinned service over, so only its own nodes store its code. */
+function holdersOf({ where }: ReleaseArtifacts): string[] | undefined {
+  return where.some(isPin) ? pinnedNodesIn(where).map(({ node }) => node) : undefined;
 }
 
 /**

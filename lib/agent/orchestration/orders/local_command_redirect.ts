@@ -1,16 +1,25 @@
-import type {
-  AgentApi,
-  CatalogInstance,
-  DeployAnswer,
-  DeployRequest,
-  KeepRequest,
-  KeptService,
-  Progress,
-  ScaledDeployRequest,
+import {
+  type AgentApi,
+  type CatalogInstance,
+  type DeployAnswer,
+  type DeployRequest,
+  type FleetApi,
+  type KeepRequest,
+  type KeptService,
+  type NodeChange,
+  type Progress,
+  type ScaledDeployRequest,
 } from "../../../service/agent_api/mod.ts";
 import { CellError, notStartedError, toCellError } from "../../../base/mod.ts";
 import { serviceAway } from "../../../rpc/routing/mod.ts";
-import { type Absence, type DesiredStateEditor, type Fleet, type FleetService } from "../../../fleet/mod.ts";
+import {
+  type Absence,
+  type DesiredStateEditor,
+  type Fleet,
+  type FleetService,
+  isStoppedOn,
+  started,
+} from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { stoppedError } from "../../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
@@ -32,6 +41,8 @@ export interface LocalCommandRedirectOptions {
   isHere(service: string): boolean;
   /** Whether a service of this node needs a lease that the node does not have. */
   lacksLease(service: string): boolean;
+  /** Called after a deploy to this node alone, which the cluster may adopt. */
+  onOwnService(): void;
 }
 
 /**
@@ -39,16 +50,19 @@ export interface LocalCommandRedirectOptions {
  * manages (a kept service). The cluster would revert a local change at once, so even old scripts must act on the
  * cluster.
  */
-export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled"> {
+export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled">, Pick<FleetApi, "changeOn"> {
   /** The RPC methods for which this class replaces the single-node handlers of `options.node`. */
   readonly overrides = ROUTED;
 
   constructor(private readonly options: LocalCommandRedirectOptions) {}
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {
-    const { node, fleet } = this.options;
+    const { node, fleet, onOwnService } = this.options;
     if (!await this.#isKept(request.service)) {
-      return await node.deploy(request).finally(() => fleet.requestReconcile(request.service));
+      return await node.deploy(request).finally(() => {
+        fleet.requestReconcile(request.service);
+        onOwnService();
+      });
     }
     return await this.#keep(request);
   }
@@ -69,12 +83,20 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
 
   async stop(service: string): Promise<void> {
     if (!await this.#isKept(service)) return await this.options.node.stop(service);
-    await this.options.editor.resize(service, () => ({ isStopped: true }));
+    await this.options.editor.resize(service, (before) => ({ ...started(before), isStopped: true }));
   }
 
   async restart(service: string): Promise<void> {
     if (!await this.#isKept(service)) return await this.options.node.restart(service);
-    await this.options.editor.resize(service, ({ restarts }) => ({ isStopped: false, restarts: restarts + 1 }));
+    await this.options.editor.resize(service, (before) => ({ ...started(before), restarts: before.restarts + 1 }));
+  }
+
+  async changeOn(service: string, id: string, change: NodeChange): Promise<void> {
+    const { node, fleet, editor } = this.options;
+    const size = fleet.desiredState(service)?.size;
+    const wasRunning = id === fleet.view?.self.id && size !== undefined && !isStoppedOn(size, id);
+    await editor.changeOn(service, id, change);
+    if (change === "restart" && wasRunning) await node.restart(service);
   }
 
   async remove(service: string, species?: string): Promise<void> {

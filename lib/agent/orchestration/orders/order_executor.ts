@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, hasReason, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
+import { CellError, hasReason, isPin, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
 import {
   type Ending,
   type LocalState,
@@ -26,7 +26,8 @@ import type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSet
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../../services/mod.ts";
 import { RecentFailures } from "./recent_failures.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../../deployed/mod.ts";
-import { beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
+import { adoptReleases, beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
+import type { Variables } from "../../../fleet/artifacts/mod.ts";
 
 /** The delay before unused packages are deleted. Pruning reads all services, so one run covers many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
@@ -42,6 +43,8 @@ const CACHED_PACKAGES_MAX = 1024;
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
   readonly artifacts: Pick<FleetArtifacts, "obtain" | "withVariablesOf">;
+  /** Decrypts the variables and secrets with the hash `sealed`. */
+  openSettings(service: string, sealed: string | undefined): Variables;
   /** The services that have not been passed to the supervisor since this agent started. */
   readonly heldBack: Set<string>;
   /**
@@ -244,10 +247,10 @@ export class OrderExecutor implements SupervisorPort {
       { share: order.canary.share, replaces: [order.canary.replaces.number], species: order.canary.replaces.species };
     const marks = { kept, sealed: release.settings, isLeased: order.isLeased || undefined, beforeRelease, canary };
     const olds = await this.#oldSpecies(service, order);
-    await this.#change(
-      service,
-      () => (isThere ? this.#configure(service, order, olds) : this.#install(service, order, code, marks, olds)),
-    );
+    await this.#change(service, () => {
+      if (isThere || this.#adopt(service, order, olds)) this.#configure(service, order, olds);
+      else this.#install(service, order, code, marks, olds);
+    });
     this.#pruning ??= setTimeout(() => {
       this.#pruning = undefined;
       if (!local.isEnding) local.prune();
@@ -309,6 +312,21 @@ export class OrderExecutor implements SupervisorPort {
       this.options.local.store.atomically(() => storeOldSpecies(this.options.local, service, olds));
       this.#reload(service);
     });
+  }
+
+  /** Marks the node's own releases as those of a pinned service's order, if they are the same. Returns whether it has. */
+  #adopt(service: string, { release, where }: Order, olds: readonly ReleaseCode[]): boolean {
+    const { local, openSettings } = this.options;
+    const stored = this.#stored(service);
+    if (stored === undefined || hasKeptActive(stored) || !where.some(isPin)) return false;
+    const { env, marks } = stored.releases.at(-1)!;
+    const own = { ...env, ...openSettings(service, marks.sealed) };
+    if (!Bun.deepEquals(own, openSettings(service, release.settings))) return false;
+    const { number, id, package: sha256, species, settings: sealed } = release;
+    const newest = { package: sha256, species, env, marks: { kept: { number, id }, sealed } };
+    if (!adoptReleases(local.store, stored, [...olds, newest])) return false;
+    this.#reload(service);
+    return true;
   }
 
   /**

@@ -8,7 +8,7 @@ import type {
 import { decodeRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, isMachineTerm, orElse } from "../../../base/mod.ts";
 import type { Variables } from "../../../fleet/artifacts/mod.ts";
-import type { ReleaseArtifacts, Sizing } from "../../../fleet/mod.ts";
+import { isPinned, isPinnedTo, type ReleaseArtifacts, type Sizing } from "../../../fleet/mod.ts";
 import { packageManifest, packageSchema } from "../../../package/mod.ts";
 import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
 import type { AgentService } from "../../api/mod.ts";
@@ -75,7 +75,8 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
         !Bun.deepEquals(env, await this.#variablesOf(current)),
     });
     // Check the sandbox only if the service runs here. Other nodes lack the package, and this node may get no replica.
-    const sandbox = here && orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
+    const isHere = here !== undefined || isPinnedTo(sizing, this.parts.fleet.view?.self.id ?? "");
+    const sandbox = !isHere ? undefined : orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
     const warnings = [
       ...preview.warnings ?? [],
       ...variables.warnings,
@@ -191,12 +192,13 @@ function describeSize(size: Sizing): Pick<ServiceDescription, "settings" | "clus
   const { keep, spread, replaceAfterMs, isReplaceAfterSet, minReplicas, maxReplicas, idleMs, policy } = size;
   return {
     settings: {
+      ...isPinned(size) && typeof keep === "number" && { replicas: keep },
       ...minReplicas !== undefined && { minReplicas },
       ...idleMs !== undefined && { idleMs },
       maxReplicas,
       rules: decodeRules(policy).rules,
     },
-    cluster: {
+    cluster: isPinned(size) ? undefined : {
       keep,
       spread: spread === "node" ? undefined : spread,
       where: where.length === 0 ? undefined : where,

@@ -5,7 +5,7 @@
  */
 import type { Fleet } from "../../../fleet/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
-import { settingsOf, type StateStore, type StoredService } from "../../../state/mod.ts";
+import { type ReleaseCode, settingsOf, type StateStore, type StoredService } from "../../../state/mod.ts";
 
 /**
  * Remembers a single-node deployment before a kept release replaces it. Does nothing if the takeover has already begun.
@@ -17,6 +17,22 @@ export function beginTakeover(store: StateStore, service: StoredService): void {
   ));
   // Remember the settings from before any local candidate release, because the takeover drops that candidate.
   store.setBeforeTakeover(service.name, { settings: settingsOf(service.earlier.beforeTrial ?? service), releases });
+}
+
+/**
+ * Gives a node's own releases the marks of the cluster's `wanted` releases, if it runs exactly their packages. Returns
+ * whether it has. The instances keep running.
+ */
+export function adoptReleases(store: StateStore, service: StoredService, wanted: readonly ReleaseCode[]): boolean {
+  const { name, releases } = service;
+  const marks = releases.map((own) => wanted.find((one) => one.package === own.package)?.marks);
+  const isSettled = activeOf(service).length === releases.length && !hasKeptActive(service);
+  if (!isSettled || releases.length !== wanted.length || marks.includes(undefined)) return false;
+  store.atomically(() => {
+    for (const [index, { number }] of releases.entries()) store.mark(name, marks[index]!, number);
+    store.forgetBeforeTakeover(name);
+  });
+  return true;
 }
 
 /** Restores the single-node deployment, unless a newer one has replaced it. The caller reloads the service. */

@@ -2,7 +2,7 @@
  * Transfers a service's variables and secrets when the cluster takes over its single-node deployments. If the deploying
  * node does not have the service, it fetches them from the nodes that do.
  */
-import { CellError, NOT_REACHABLE, notStartedError, toCellError } from "../../../base/mod.ts";
+import { CellError, NOT_REACHABLE, notStartedError, type PinnedNode, toCellError } from "../../../base/mod.ts";
 import { type ArtifactManager, Envelope, type SealKey, type Variables } from "../../../fleet/artifacts/mod.ts";
 import { type Fleet, obeys } from "../../../fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
@@ -16,6 +16,10 @@ import { hasKeptActive } from "../orders/takeover.ts";
  */
 export interface HandedSettings {
   readonly package: string;
+  /** The packages of all species that run, the newest last. */
+  readonly packages: readonly string[];
+  /** Set if the cluster may adopt the deployment as it is: it is the node's own, and nothing is changing it. */
+  readonly instances: Omit<PinnedNode, "node"> | undefined;
   readonly env: Variables;
   readonly secrets: Variables;
   /** The manifest, for the preview, since the package stays on its node. Undefined if that node cannot read it. */
@@ -45,6 +49,7 @@ export class TakeoverSettings {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly parts: { readonly fleet: Fleet; readonly artifacts: SealedArtifacts },
+    private readonly isUpgrading: () => Promise<boolean>,
   ) {
     cluster.answer({ takeoverSettings: (caller, service) => this.#serve(service, caller.node) });
   }
@@ -59,7 +64,7 @@ export class TakeoverSettings {
     const nodes = own !== undefined && !hasKeptActive(own) ? [] : await this.#nodesWith(service);
     const failures: string[] = [];
     const found = (await Promise.all(nodes.map(async (node) => {
-      const settings = await this.#ask(node, service).catch((error: unknown) => {
+      const settings = await this.ask(node, service).catch((error: unknown) => {
         failures.push(`${node.name}: ${toCellError(error).message}`);
       });
       return settings ? [{ name: node.name, settings }] : [];
@@ -103,11 +108,17 @@ export class TakeoverSettings {
     return others.filter((_, index) => answers[index]);
   }
 
+  /** Whether this node and `node` are managers of each other, which `ask` needs. */
+  mayExchangeWith(node: Member): boolean {
+    const self = this.parts.fleet.view?.self;
+    return self !== undefined && obeys(self, node) && obeys(node, self);
+  }
+
   /**
    * Fetches a service's settings from one node, which must be among this node's managers. Environment variables can
    * control the code that runs with them, so supplying them needs the right to deploy here.
    */
-  async #ask(node: Member, service: string): Promise<HandedSettings | undefined> {
+  async ask(node: Member, service: string): Promise<HandedSettings | undefined> {
     if (!node.isLive) throw new CellError("UNAVAILABLE", `it is off, or only ${NOT_REACHABLE}`);
     const self = this.parts.fleet.view?.self;
     if (self === undefined || !obeys(self, node)) {
@@ -120,25 +131,38 @@ export class TakeoverSettings {
     return JSON.parse(text) as HandedSettings;
   }
 
-  async #serve(service: string, caller: string): Promise<Uint8Array> {
+  /** Returns the settings of a service that this node has as its own, or that is pinned to it. */
+  async settingsOf(service: string): Promise<HandedSettings | undefined> {
     const stored = this.local.store.service(service);
-    const release = stored && hasKeptActive(stored)
-      ? stored.earlier.beforeTakeover?.releases.at(-1)
-      : stored?.releases.findLast(({ role }) => role === "active");
-    if (release === undefined) return new Uint8Array();
-    const reader = this.parts.fleet.nodes().find(({ id }) => id === caller);
-    if (reader?.spec === undefined) {
-      throw new CellError("UNAVAILABLE", "it does not know the key of this node yet", { retryable: true });
-    }
-    const { sealed, origin, predatesSandbox } = release.marks;
+    if (stored === undefined) return undefined;
+    const isOwn = !hasKeptActive(stored);
+    const releases = isOwn || this.parts.fleet.desiredState(service)?.size.pinned.length
+      ? stored.releases.filter(({ role }) => role === "active")
+      : stored.earlier.beforeTakeover?.releases ?? [];
+    const release = releases.at(-1);
+    if (release === undefined) return undefined;
+    const { sealed, origin, predatesSandbox, beforeRelease } = release.marks;
     const opened = sealed === undefined ? undefined : this.parts.artifacts.manager.settings.openApart(service, sealed);
-    const handed: HandedSettings = {
+    // An upgrade that fails goes back to a version that knows no pinned service.
+    const isReady = isOwn && releases.length === stored.releases.length && !beforeRelease && !await this.isUpgrading();
+    return {
       package: release.package,
+      packages: releases.map((one) => one.package),
+      instances: isReady ? { replicas: stored.replicas, isStopped: stored.stopped } : undefined,
       env: { ...release.env, ...opened?.env },
       secrets: opened?.secrets ?? {},
       manifest: comparedManifest(release.package),
       marks: { origin, predatesSandbox },
     };
+  }
+
+  async #serve(service: string, caller: string): Promise<Uint8Array> {
+    const handed = await this.settingsOf(service);
+    if (handed === undefined) return new Uint8Array();
+    const reader = this.parts.fleet.nodes().find(({ id }) => id === caller);
+    if (reader?.spec === undefined) {
+      throw new CellError("UNAVAILABLE", "it does not know the key of this node yet", { retryable: true });
+    }
     return (await Envelope.seal(service, JSON.stringify(handed), [{ ...reader, sealKey: reader.spec.sealKey }]))
       .encode();
   }

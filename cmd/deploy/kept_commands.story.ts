@@ -1,10 +1,10 @@
 /** The requests that commands make of an agent, and their words for its answers. The stories in test/cluster/fleet have real agents. */
 import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
-import { CellError, SECOND } from "../../../lib/base/mod.ts";
-import type { FleetNode, FleetStatus, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { SPECIES } from "../../testing/fake_agent.ts";
-import { FakeCluster } from "../../testing/fake_cluster.ts";
-import { progressCountText } from "../../../lib/deploy/rollout/mod.ts";
+import { CellError, SECOND } from "../../lib/base/mod.ts";
+import type { FleetNode, FleetStatus, KeptHolder, KeptService } from "../../lib/service/agent_api/mod.ts";
+import { SPECIES } from "../testing/fake_agent.ts";
+import { FakeCluster } from "../testing/fake_cluster.ts";
+import { progressCountText } from "../../lib/deploy/rollout/mod.ts";
 
 const NAMES = ["ann", "bob", "cid"];
 

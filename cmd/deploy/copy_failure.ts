@@ -1,5 +1,5 @@
-import { pollWithin, SECOND } from "../../../lib/base/mod.ts";
-import { surveyData } from "../../../lib/service/agent_client/mod.ts";
+import { pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { surveyData } from "../../lib/service/agent_client/mod.ts";
 
 const POLL_MS = 2 * SECOND;
 /** The number of polls that must find a new failed attempt. A lost connection causes a few failures, too. */

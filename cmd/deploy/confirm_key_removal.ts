@@ -1,11 +1,11 @@
-import { nameList, stageSuffix } from "../../../lib/base/mod.ts";
-import { losesBackupKey } from "../../../lib/deploy/rollout/mod.ts";
-import { retainSecrets } from "../../../lib/deploy/secrets/mod.ts";
-import { BACKUP_KEY_SECRET } from "../../../lib/package/mod.ts";
-import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
-import { askForAdvice } from "../../terminal/advice_query.ts";
-import { confirm } from "../../terminal/confirm.ts";
-import { say } from "../../terminal/stderr.ts";
+import { nameList, stageSuffix } from "../../lib/base/mod.ts";
+import { losesBackupKey } from "../../lib/deploy/rollout/mod.ts";
+import { retainSecrets } from "../../lib/deploy/secrets/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { say } from "../terminal/stderr.ts";
 
 /** Asks before `cell rm` deletes the key of a backup. Throws like `confirm`. */
 export async function confirmKeyRemoval(

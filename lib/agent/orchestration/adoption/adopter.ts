@@ -1,0 +1,150 @@
+/**
+ * Hands the cluster the services that a node still has as its own: those of 0.4.0, and those that it brought from
+ * another cluster. Their instances keep running, because `OrderExecutor` finds that they run the cluster's release.
+ */
+import { CellError, conditionFor, nameList, SECOND, toCellError, unmetCondition } from "../../../base/mod.ts";
+import type { Cluster } from "../../../cluster/mod.ts";
+import { type DesiredStateEditor, type Fleet, isPinned, isPinnedTo, type MemberNode } from "../../../fleet/mod.ts";
+import { DEV_VARIABLE } from "../../../service/agent_api/mod.ts";
+import type { KnownFinding } from "../../../service/findings/mod.ts";
+import type { LocalServices } from "../../services/mod.ts";
+import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
+import { hasKeptActive } from "../orders/takeover.ts";
+import type { HandedSettings, TakeoverSettings } from "../secrets/takeover_settings.ts";
+import { adoptionOf, isAdoptable } from "./local_deployment.ts";
+
+/** A node that does not meet this condition would report that no node fits a pinned service. */
+const KNOWS_PINS = conditionFor("0.5.0");
+/** The pause between attempts while a service waits for a node, a trial or an upgrade. */
+const RETRY_MS = 1 * SECOND;
+/** The pause before the nodes of a service that differs are asked again. */
+const CONFLICT_RETRY_MS = 10 * SECOND;
+
+/** The dependencies of an `Adopter`. */
+export interface AdopterOptions {
+  readonly local: LocalServices;
+  readonly cluster: Cluster;
+  readonly fleet: Fleet;
+  readonly editor: DesiredStateEditor;
+  readonly artifacts: FleetArtifacts;
+  readonly takeover: TakeoverSettings;
+  log(line: string): void;
+}
+
+/** Adopts this node's services as soon as that is safe, and reports those that it cannot. */
+export class Adopter {
+  /** Why a service stays this node's own, and when to try again. */
+  readonly #obstacles = new Map<string, { readonly text: string; readonly retryAtMs: number }>();
+  #timer: Timer | undefined;
+
+  constructor(private readonly options: AdopterOptions) {}
+
+  /** Whether this node can pin services: it belongs to a cluster, if only of one, and all its nodes are upgraded. */
+  canPin(): boolean {
+    const { cluster, fleet } = this.options;
+    // `cell dev` swaps its services in place, and leaves no records.
+    if (DEV_VARIABLE in process.env || ["left", "removed"].includes(cluster.condition.state)) return false;
+    return fleet.nodes().every(({ spec, labels }) => spec === undefined || !unmetCondition([KNOWS_PINS], labels));
+  }
+
+  /** Looks for services to adopt. Call it when one may have become this node's own. */
+  review(): void {
+    this.#timer ??= setTimeout(() => void this.#round(), 0).unref();
+  }
+
+  findings(): KnownFinding[] {
+    return [...this.#obstacles].map(([service, { text }]) => ({ code: "not-adopted", service, text }));
+  }
+
+  async #round(): Promise<void> {
+    const waiting = this.#waiting();
+    for (const service of this.#obstacles.keys()) if (!waiting.includes(service)) this.#obstacles.delete(service);
+    for (const service of this.canPin() ? waiting : []) {
+      if (performance.now() < (this.#obstacles.get(service)?.retryAtMs ?? 0)) continue;
+      await this.#adopt(service).then(() => this.#obstacles.delete(service), (error) => this.#note(service, error));
+    }
+    const isDone = this.options.local.isEnding || DEV_VARIABLE in process.env || this.#waiting().length === 0;
+    if (isDone) this.#obstacles.clear();
+    this.#timer = isDone ? undefined : setTimeout(() => void this.#round(), RETRY_MS).unref();
+  }
+
+  /** The services that are this node's own, and those that are pinned to an id that it no longer has. */
+  #waiting(): string[] {
+    return this.options.local.supervisor.deployed.all().filter(isAdoptable)
+      .filter((stored) => !hasKeptActive(stored) || this.#formerId(stored.name) !== undefined).map(({ name }) => name);
+  }
+
+  /** A machine gets a new id when it founds a cluster or joins again. Its services have to follow it. */
+  #formerId(service: string): string | undefined {
+    const { view } = this.options.fleet;
+    const size = this.options.fleet.desiredState(service)?.size;
+    if (view === undefined || size === undefined || isPinnedTo(size, view.self.id)) return undefined;
+    const isFormer = (node: MemberNode | undefined): boolean =>
+      node === undefined || (!node.isLive && node.name === view.self.name);
+    return size.pinned.find(({ node }) => isFormer(view.node(node)))?.node;
+  }
+
+  async #adopt(service: string): Promise<void> {
+    const { local, fleet, editor, artifacts, takeover, log } = this.options;
+    const { view } = await fleet.opened(`adopting ${service}`);
+    const stored = local.supervisor.deployed.get(service);
+    const formerId = stored && hasKeptActive(stored) ? this.#formerId(service) : undefined;
+    if (formerId !== undefined) return await editor.repin(service, formerId, view.self.id);
+    const own = await takeover.settingsOf(service);
+    // Without any other node, this one may not know that the cluster has the name already.
+    const isCutOff = fleet.nodes().length > 1 && fleet.nodes().filter(({ isLive }) => isLive).length === 1;
+    if (own?.instances === undefined || isCutOff || !this.canPin()) return;
+    await view.syncService(service);
+    const plan = view.plan(service);
+    const isRecorded = plan !== undefined && plan.releases.length > 0;
+    // The fleet takes the service over by itself, or its records are a stranger's.
+    if (isRecorded && (!isPinned(plan.size) || isPinnedTo(plan.size, view.self.id))) return;
+    if (isRecorded && view.services.current(service) === undefined) return;
+    const others = view.deployedElsewhere().filter((one) => one.service === service).map(({ node }) => node);
+    const compared = isRecorded ? [...others, ...plan.candidates.slice(0, 1)] : others;
+    if (compared.some(({ isLive }) => !isLive) || !compared.every((node) => takeover.mayExchangeWith(node))) return;
+    const theirs = await Promise.all(compared.map((node) => takeover.ask(node, service)));
+    assertSame(service, own, compared, theirs);
+    const nodes = [own, ...theirs].slice(0, others.length + 1).map((one) => one?.instances);
+    // One node writes for all, and only when each is ready.
+    if (others.some(({ id }) => id < view.self.id) || nodes.includes(undefined)) return;
+    const pinned = [view.self, ...others].map(({ id }, index) => ({ node: id, ...nodes[index]! }));
+    await local.withLock(service, async () => {
+      const now = local.supervisor.deployed.get(service);
+      if (now === undefined || !Bun.deepEquals(await takeover.settingsOf(service), own)) return;
+      await editor.adopt(service, pinned, () => adoptionOf(now, artifacts, local.sealed));
+      log(`${service}: the cluster has adopted it`);
+    });
+  }
+
+  #note(service: string, error: unknown): void {
+    const { message, retryable } = toCellError(error);
+    if (retryable || this.options.local.isEnding) return;
+    if (this.#obstacles.get(service)?.text !== message) this.options.log(`warn: ${service}: ${message}`);
+    this.#obstacles.set(service, { text: message, retryAtMs: performance.now() + CONFLICT_RETRY_MS });
+  }
+}
+
+/** Throws FAILED_PRECONDITION if another node runs something else under the service's name. */
+function assertSame(
+  service: string,
+  own: HandedSettings,
+  nodes: readonly MemberNode[],
+  theirs: readonly (HandedSettings | undefined)[],
+): void {
+  for (
+    const [part, words] of [["packages", "other code"], ["secrets", "other secrets"], [
+      "env",
+      "other variables",
+    ]] as const
+  ) {
+    const names = nodes.filter((_, index) => theirs[index] && !Bun.deepEquals(theirs[index][part], own[part]))
+      .map(({ name }) => name).sort();
+    if (names.length === 0) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `it has ${words} on ${nameList(names)}, so the cluster cannot adopt it. Make them the same, or remove one: ` +
+        `cell rm ${service} --on NODE`,
+    );
+  }
+}

@@ -1,0 +1,43 @@
+/** Translates a service that a node has as its own into the cluster's terms. */
+import type { Adoption } from "../../../fleet/mod.ts";
+import { roleOf } from "../../../package/mod.ts";
+import { encodeRules } from "../../../service/scaling_rules/mod.ts";
+import type { StoredService } from "../../../state/mod.ts";
+import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../../deployed/mod.ts";
+import { historyOf, type LocalServices } from "../../services/mod.ts";
+import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
+
+/** Whether a service belongs to the cluster. Roles do not, nor do packages that an author has signed: each node trusts its own. */
+export function isAdoptable({ releases }: StoredService): boolean {
+  return releases.every(({ package: sha256, marks }) => marks.origin === undefined && roleOf(sha256) === undefined);
+}
+
+/** Returns a service's releases and settings, and seals the variables of each release. */
+export async function adoptionOf(
+  stored: StoredService,
+  { manager, self }: FleetArtifacts,
+  sealed: LocalServices["sealed"],
+): Promise<Adoption> {
+  const { name: service, minReplicas, maxReplicas, idleMs, rules, fixedAfter } = stored;
+  const releases: Adoption["releases"][number][] = [];
+  // A rollback keeps the secrets, so all releases have those of the newest.
+  let settings = stored.releases.at(-1)!.marks.sealed;
+  for (const release of historyOf(stored).filter(({ marks }) => marks.origin === undefined)) {
+    const env = await sealed.variablesOf(service, release);
+    const before = { service, package: release.package, settings };
+    settings = await manager.settings.seal({ service, before, env, readers: [self] });
+    const { number, package: sha256, species, createdAtMs, marks: { again = 0 } } = release;
+    releases.push({ number, package: sha256, species, settings, again, createdAtMs });
+  }
+  return {
+    releases,
+    beside: stored.releases.slice(0, -1).map(({ number }) => number).reverse(),
+    sizing: {
+      minReplicas: minReplicas === ALWAYS_ALL ? undefined : minReplicas,
+      maxReplicas,
+      idleMs: idleMs === IDLE_MS_DEFAULT ? undefined : idleMs,
+      policy: encodeRules({ rules, fixedAfter }),
+      isFixed: fixedAfter !== undefined,
+    },
+  };
+}
