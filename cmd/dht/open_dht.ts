@@ -15,6 +15,7 @@ import { findRole, roleSchema } from "../../lib/service/role/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import type { Program } from "../command/command.ts";
 import { markAnswered } from "../command/exit_code.ts";
+import { asUsage } from "../options/as_usage.ts";
 import { durationWithin } from "../options/duration.ts";
 import { say } from "../terminal/stderr.ts";
 
@@ -58,11 +59,7 @@ export function keyOption() {
 
 /** Parses a public key and returns its canonical text. Throws UsageError. */
 export function parseKeyText(text: string): string {
-  try {
-    return formatPublicKey(parsePublicKey(text));
-  } catch (error) {
-    throw new UsageError((error as Error).message);
-  }
+  return asUsage(() => formatPublicKey(parsePublicKey(text)));
 }
 
 /**

@@ -1,7 +1,8 @@
 /** `--stage` sets CELL_STAGE, so the option and the variable are one mechanism, and child processes stay in the stage. */
-import { assertStageName, toCellError, UsageError } from "../../lib/base/mod.ts";
+import { assertStageName } from "../../lib/base/mod.ts";
 import { currentStage, STAGE_VARIABLE } from "../../lib/host/home/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
+import { asUsage } from "./as_usage.ts";
 
 /** The commands that accept `--stage`, which concern services, events or keys. Nodes and the cluster have no stages. */
 const STAGED_COMMANDS: readonly string[] = [
@@ -37,10 +38,6 @@ function addStageOption(command: AnyCommand): AnyCommand {
 }
 
 function enterStage(name: string): string {
-  try {
-    assertStageName(name);
-    return process.env[STAGE_VARIABLE] = name;
-  } catch (error) {
-    throw new UsageError(toCellError(error).message);
-  }
+  asUsage(() => assertStageName(name));
+  return process.env[STAGE_VARIABLE] = name;
 }

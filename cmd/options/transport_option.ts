@@ -1,6 +1,7 @@
 import { CellError, hasReason, UsageError } from "../../lib/base/mod.ts";
 import { parseTransport, type TransportChoice, type TransportInUse } from "../../lib/rpc/routing/mod.ts";
 import { isAnswered } from "../command/exit_code.ts";
+import { asUsage } from "./as_usage.ts";
 
 /** The help text of `--transport`. */
 export const TRANSPORT_OPTION_TEXT = "uds (Unix socket), shm, quic, tls or auto";
@@ -22,11 +23,7 @@ export function transportText(transport: TransportInUse): string {
 
 /** Parses the value of `--transport`. Throws UsageError. */
 export function parseTransportOption(text: string): TransportChoice {
-  try {
-    return parseTransport(text, "--transport");
-  } catch (error) {
-    throw error instanceof CellError && error.code === "INVALID_ARGUMENT" ? new UsageError(error.message) : error;
-  }
+  return asUsage(() => parseTransport(text, "--transport"));
 }
 
 /**

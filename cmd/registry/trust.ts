@@ -1,5 +1,6 @@
 import { publicKeyIn, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
+import { asUsage } from "../options/as_usage.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -34,7 +35,7 @@ export function trustCommand(): AnyCommand {
         throw new UsageError(`give the author a name first: cell registry trust NAME ${text}`);
       }
       const registry = await import("../../lib/registry/mod.ts");
-      const { asUsage, parsePublicKey } = await import("./parse_public_key.ts");
+      const { parsePublicKey } = await import("./parse_public_key.ts");
       const name = asUsage(() => registry.authorNameOf(text));
       const mirrors = asUsage(() => mirror.map((one) => registry.mirrorText(one)));
       if (remove && key !== undefined) throw new UsageError("--remove takes the name alone");

@@ -53,16 +53,12 @@ export async function examineState(path: string): Promise<CheckResult> {
     const { assertOwnLog } = await import("../state/mod.ts");
     assertOwnLog(path);
     const { Database } = await import("bun:sqlite");
-    const database = new Database(path, { readonly: true });
-    try {
-      const [first] = database.query("PRAGMA quick_check(1)").values();
-      const result = String(first?.[0]);
-      if (result !== "ok") return fail(`${path} is damaged: ${result}`, advice);
-      const [count] = database.query("SELECT count(*) FROM services").values();
-      return ok(`intact, ${String(count?.[0])} deployed`);
-    } finally {
-      database.close();
-    }
+    using database = new Database(path, { readonly: true });
+    const [first] = database.query("PRAGMA quick_check(1)").values();
+    const result = String(first?.[0]);
+    if (result !== "ok") return fail(`${path} is damaged: ${result}`, advice);
+    const [count] = database.query("SELECT count(*) FROM services").values();
+    return ok(`intact, ${String(count?.[0])} deployed`);
   } catch (error) {
     const { message } = error as Error;
     return fail(message.includes(path) ? message : `reading ${path}: ${message}`, advice);

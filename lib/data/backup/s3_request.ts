@@ -1,5 +1,5 @@
 /** The requests that Bun's S3 client cannot make: it sends no `Content-MD5`, and hides the headers of an answer. */
-import { createHash, createHmac } from "node:crypto";
+import { createHash, createHmac, hash } from "node:crypto";
 import { KIB } from "../../base/mod.ts";
 
 const ERROR_LENGTH_MAX = 8 * KIB;
@@ -31,7 +31,7 @@ export async function askRegion(signer: S3Signer, url: URL, signal: AbortSignal)
 /** Signs a request without a query by AWS Signature Version 4. */
 function signedHeaders(signer: S3Signer, method: string, url: URL, body: Uint8Array): Record<string, string> {
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
-  const bodyHash = sha256(body);
+  const bodyHash = hash("sha256", body);
   // The signature needs the names in sorted order.
   const headers = {
     ...method === "PUT" && { "content-md5": createHash("md5").update(body).digest("base64") },
@@ -44,7 +44,7 @@ function signedHeaders(signer: S3Signer, method: string, url: URL, body: Uint8Ar
   const lines = Object.entries(headers).map(([name, value]) => `${name}:${value}`);
   const request = [method, url.pathname, "", ...lines, "", names, bodyHash].join("\n");
   const scope = [time.slice(0, 8), signer.region, "s3", "aws4_request"];
-  const signature = [...scope, ["AWS4-HMAC-SHA256", time, scope.join("/"), sha256(request)].join("\n")]
+  const signature = [...scope, ["AWS4-HMAC-SHA256", time, scope.join("/"), hash("sha256", request)].join("\n")]
     .reduce(
       (key, text) => createHmac("sha256", key).update(text).digest(),
       Buffer.from(`AWS4${signer.secretAccessKey}`),
@@ -55,8 +55,4 @@ function signedHeaders(signer: S3Signer, method: string, url: URL, body: Uint8Ar
     ...headers,
     authorization: `AWS4-HMAC-SHA256 Credential=${credential}, SignedHeaders=${names}, Signature=${signature}`,
   };
-}
-
-function sha256(content: Uint8Array | string): string {
-  return createHash("sha256").update(content).digest("hex");
 }

@@ -339,7 +339,8 @@ function runAs(uid: number): string {
   return `Run ${sudoCommand(uid, home())}, or set CELL_HOME to a directory of your own.`;
 }
 
-function octal(mode: number): string {
+/** The permission bits of a mode as `chmod` takes them, such as "0600". */
+export function octal(mode: number): string {
   return `0${(mode & 0o777).toString(8)}`;
 }
 

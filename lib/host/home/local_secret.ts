@@ -2,7 +2,7 @@ import { constants, fstatSync, lstatSync, openSync, readSync, type Stats } from 
 import { join } from "node:path";
 import { CellError, errorCode, orElse } from "../../base/mod.ts";
 import { createFile, effectiveUserId, ownedFile } from "../sys/mod.ts";
-import { home, keysDirectory } from "./home_paths.ts";
+import { home, keysDirectory, octal } from "./home_paths.ts";
 
 const SECRET_BYTES = 32;
 const FILE_NAME = "local.key";
@@ -109,8 +109,4 @@ function refused(
     code,
     `reading ${path}: expected ${expected}, found ${found}. Remove it: the next connection makes a new one.`,
   );
-}
-
-function octal(mode: number): string {
-  return `0${mode.toString(8)}`;
 }

@@ -74,6 +74,7 @@ export {
   logsDirectory,
   nodeFile,
   notifyFile,
+  octal,
   ownAuthorFile,
   packagesDirectory,
   portOwnerFile,

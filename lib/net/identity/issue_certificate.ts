@@ -37,8 +37,8 @@ export async function issueCertificate(content: CertificateContent, issuer: Issu
   const extensions: Extension[] = [
     new x509.BasicConstraintsExtension(isIssuer, pathLength, true),
     new x509.KeyUsagesExtension(keyUse, true),
-    new x509.SubjectKeyIdentifierExtension(hex(keyIdOf(publicKey))),
-    new x509.AuthorityKeyIdentifierExtension(hex(keyIdOf(issuer.key.publicKey))),
+    new x509.SubjectKeyIdentifierExtension(keyIdOf(publicKey).toHex()),
+    new x509.AuthorityKeyIdentifierExtension(keyIdOf(issuer.key.publicKey).toHex()),
   ];
   if (!isIssuer) {
     const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
@@ -73,10 +73,6 @@ async function signingKey({ privateKey }: KeyPair): Promise<CryptoKey> {
   const key = await crypto.subtle.importKey("pkcs8", Uint8Array.from(der), "Ed25519", false, ["sign"]);
   signingKeys.set(privateKey, key);
   return key;
-}
-
-function hex(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("hex");
 }
 
 /** Loads the library that writes certificates and signing requests. */

@@ -1,5 +1,6 @@
 import { constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import { CellError, errorCode } from "../../base/mod.ts";
+import { octal } from "../../host/home/mod.ts";
 import { effectiveUserId, ownedFile } from "../../host/sys/mod.ts";
 
 const FILE_MODE = 0o600;
@@ -84,8 +85,4 @@ function unreadable(path: string, error: unknown): CellError {
 
 function refusedFile(path: string, code: "FAILED_PRECONDITION" | "PERMISSION_DENIED", why: string, cause?: unknown) {
   return new CellError(code, `reading ${path}: ${why}`, { cause });
-}
-
-function octal(mode: number): string {
-  return `0${(mode & 0o777).toString(8)}`;
 }

@@ -1,4 +1,4 @@
-import { CellError, type Code, notStartedError } from "../../base/mod.ts";
+import { CellError, type Code, errorCode, notStartedError } from "../../base/mod.ts";
 
 /** Whether a process of `uid` may talk to one of `own`: the same user may, and root may. */
 export function isTrusted(uid: number, own: number): boolean {
@@ -11,7 +11,7 @@ export async function attempt<T>(verb: string, path: string, run: () => T | Prom
     return await run();
   } catch (error) {
     if (error instanceof CellError) throw error;
-    const code = codeOf(error);
+    const code = errorCode(error) ?? "no errno";
     const [cellCode, why] = MEANINGS[code] ?? ["INTERNAL", (error as Error).message];
     throw notStartedError(cellCode, `${verb} ${path}: ${why} (${code})`, { cause: error, data: { errno: code } });
   }
@@ -29,10 +29,6 @@ const MEANINGS: { [errno: string]: [Code, string] } = {
   EMFILE: ["RESOURCE_EXHAUSTED", "this process has too many open files"],
   ENFILE: ["RESOURCE_EXHAUSTED", "this machine has too many open files"],
 };
-
-function codeOf(error: unknown): string {
-  return (error as { code?: string }).code ?? "no errno";
-}
 
 /** The error for a connection with a process of another user. */
 export function refused(attempted: string, why: string): CellError {

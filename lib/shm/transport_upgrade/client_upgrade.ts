@@ -1,6 +1,6 @@
-import { assert } from "../../base/mod.ts";
+import { assert, toCellError } from "../../base/mod.ts";
 import { RING_BYTES_MAX } from "../memory/mod.ts";
-import { messageOf, NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction } from "./state_machine_action.ts";
+import { NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction } from "./state_machine_action.ts";
 import { isRingBytes, UPGRADE_VERSION } from "./message_fields.ts";
 import { type MemoryHandle, readUpgrade, type UpgradeChallenge, type UpgradeMessage } from "./upgrade_message.ts";
 import { freshNonce, isProof, prove } from "./secret_proof.ts";
@@ -107,7 +107,7 @@ export class ClientUpgrade {
   /** Reports that `createMemory` has failed. */
   onMemoryFailed(error: unknown): readonly UpgradeAction[] {
     assert(this.state.name === "creating", "memory was asked for");
-    return this.giveUp(messageOf(error));
+    return this.giveUp(toCellError(error).message);
   }
 
   private onMessage(message: UpgradeMessage): readonly UpgradeAction[] {
@@ -131,7 +131,7 @@ export class ClientUpgrade {
       }
       proof = prove("client", secret, nonces);
     } catch (error) {
-      return this.giveUp(messageOf(error));
+      return this.giveUp(toCellError(error).message);
     }
     const ringBytesMax = Math.min(challenge.ringBytesMax, this.ringBytesMax);
     this.state = { name: "creating", proof, ringBytesMax };

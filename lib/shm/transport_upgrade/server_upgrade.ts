@@ -1,12 +1,5 @@
 import { assert, toCellError } from "../../base/mod.ts";
-import {
-  messageOf,
-  NO_ACTIONS,
-  outOfOrder,
-  unreadable,
-  type UpgradeAction,
-  violation,
-} from "./state_machine_action.ts";
+import { NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction, violation } from "./state_machine_action.ts";
 import { isRingBytes } from "./message_fields.ts";
 import { readUpgrade, refusal, type UpgradeHello, type UpgradeMessage, type UpgradeOffer } from "./upgrade_message.ts";
 import { freshNonce, isProof, type Nonces, prove } from "./secret_proof.ts";
@@ -112,7 +105,7 @@ export class ServerUpgrade {
   /** Reports that `openMemory` has failed: the memory is missing, invalid or too large. */
   onMemoryFailed(error: unknown): readonly UpgradeAction[] {
     assert(this.state.name === "opening", "memory was asked for");
-    return this.refuse(messageOf(error));
+    return this.refuse(toCellError(error).message);
   }
 
   private onMessage(message: UpgradeMessage): readonly UpgradeAction[] {
@@ -139,7 +132,7 @@ export class ServerUpgrade {
       proof = prove("server", secret, nonces);
       mailbox = this.options.openMailbox?.();
     } catch (error) {
-      return this.refuse(messageOf(error));
+      return this.refuse(toCellError(error).message);
     }
     this.state = { name: "challenged", nonces, secret, ringBytesMax, mailbox };
     const challenge = { step: "challenge", nonce: nonces.server, proof, ringBytesMax } as const;

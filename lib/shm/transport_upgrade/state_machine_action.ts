@@ -57,12 +57,5 @@ export function outOfOrder({ step }: UpgradeMessage, expected: string): UpgradeA
 
 /** Returns the violation for a malformed message. */
 export function unreadable(thrown: unknown): UpgradeAction {
-  return violation("INVALID_ARGUMENT", messageOf(thrown));
-}
-
-/**
- * Returns a thrown value's message, to be given as the reason for refusing or abandoning the upgrade to shared memory.
- */
-export function messageOf(thrown: unknown): string {
-  return toCellError(thrown).message;
+  return violation("INVALID_ARGUMENT", toCellError(thrown).message);
 }

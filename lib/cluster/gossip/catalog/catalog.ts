@@ -201,13 +201,6 @@ export class Catalog {
     return this.#state.view.all();
   }
 
-  /**
-   * Returns a number that changes whenever a service's visible entries change, and never repeats; 0 while it has none.
-   */
-  revision(service: string): number {
-    return this.#state.view.revision(service);
-  }
-
   /** Returns and clears the warnings for the log. Each occurs once per owner, and at most `REPORTS_MAX` are queued. */
   takeReports(): CatalogReport[] {
     return this.#counters.takeReports();

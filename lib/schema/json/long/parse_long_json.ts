@@ -76,9 +76,9 @@ export class PieceReader {
       return of(this.#parse(pieces[current]!, isList))[position - firsts[current]!]!;
     };
     const count = firsts.at(-1)!;
-    const valueAt = (position: number) => memberAt(position, valuesOf);
+    const valueAt = (position: number) => memberAt(position, ({ values }) => values);
     if (index === undefined) return listView(count, valueAt);
-    return objectView({ count, index, valueAt, keyAt: (position) => memberAt(position, keysOf) });
+    return objectView({ count, index, valueAt, keyAt: (position) => memberAt(position, ({ keys }) => keys) });
   }
 
   #parse(piece: Piece, isList: boolean): ParsedPiece {
@@ -111,12 +111,4 @@ export class PieceReader {
     if (after !== -1) throw unexpected(text, long.end + after, this.what);
     return `${text.slice(start, long.start)}"${PLACEHOLDER}"`;
   }
-}
-
-function keysOf({ keys }: ParsedPiece): readonly string[] {
-  return keys;
-}
-
-function valuesOf({ values }: ParsedPiece): readonly unknown[] {
-  return values;
 }
