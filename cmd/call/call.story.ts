@@ -191,7 +191,7 @@ export function quick(): void {}
   expect(finished.stderr).toContain("DEADLINE_EXCEEDED");
   // What waits for a service's types when there is no deadline.
   expect(finished.stderr).not.toContain("10000 ms");
-  expect((await other.cell(["__complete", "words", "call", "stuck", ""])).stdout).toBe("words\n");
+  expect((await other.cell(["__complete", "fish", "call", "stuck", ""])).stdout.replaceAll("\0", "\n")).toBe("words\n");
   const [listed] = JSON.parse((await other.cell(["ps", "--json"])).stdout);
   expect(listed).toMatchObject({ service: "stuck", species: null, inFlight: null });
 });

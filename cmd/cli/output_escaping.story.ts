@@ -87,8 +87,8 @@ test.skipIf(process.platform !== "linux")(
       machine.bash('cell call foreign take \'{"\uFFFD":"other"}\''),
     ]);
     expect([call.exit, put.exit, written.exit]).toEqual([2, 2, 0]);
-    expect(call.stderr).toContain('argument 4: the byte 0xF6 is not UTF-8. In Windows-1252 (ANSI) it is "ö"');
-    expect(put.stderr).toContain("argument 5: the byte 0xFF is not UTF-8");
+    expect(call.stderr).toContain("argument 4: it is not UTF-8");
+    expect(put.stderr).toContain("argument 5: it is not UTF-8");
   },
 );
 

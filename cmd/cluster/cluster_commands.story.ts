@@ -658,7 +658,8 @@ test("options of deploy that contradict each other are wrong usage", async () =>
 
 test("completion offers nodes, tokens, and what runs on other nodes", async () => {
   cluster.agent("vps").services.set("hello", 2);
-  const offered = async (...words: string[]) => (await cluster.cell(["__complete", "words", ...words])).stdout;
+  const offered = async (...words: string[]) =>
+    (await cluster.cell(["__complete", "fish", ...words])).stdout.replaceAll("\0", "\n");
   expect(await offered("status", "--on", "")).toBe(
     "words\npi\tthis node\nboard\talive\nvps\talive\nmute\tsuspect\ndead\tfailed\n",
   );

@@ -185,7 +185,8 @@ test("wrong usage exits with 2, unknown names with 3, and nothing is changed", a
 });
 
 test("completion offers kept services, modes and labels", async () => {
-  const offered = async (...words: string[]) => (await cluster.cell(["__complete", "words", ...words])).stdout;
+  const offered = async (...words: string[]) =>
+    (await cluster.cell(["__complete", "fish", ...words])).stdout.replaceAll("\0", "\n");
   expect(await offered("stop", "")).toBe("words\nhello\tkept, 3 of 3 up\n");
   expect(await offered("move", "hello", "b")).toBe("words\nbob\talive\n");
   expect(await offered("deploy", "hello.ts", "--keep", "ev")).toBe("words\nevery-node\tone on each node\n");

@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { CellError, decodeText, errorCode, KIB, orElse } from "../../lib/base/mod.ts";
+import { CellError, decodeLossily, errorCode, KIB, orElse } from "../../lib/base/mod.ts";
 import type { CertificatePem } from "../../lib/service/agent_api/mod.ts";
 import { readBoundedFile } from "../../lib/host/sys/mod.ts";
 
@@ -39,9 +39,8 @@ function textOf(path: string): string {
     const why = errorCode(error) === "ENOENT" ? "there is no such file" : (error as Error).message;
     throw new CellError("INVALID_ARGUMENT", `reading ${path}: ${why}`);
   }
-  // Fall back to Latin-1, because the comments around the PEM blocks may have any encoding.
-  return (bytes[0] === DER_SEQUENCE ? pemOfDer(bytes) : undefined) ??
-    orElse(() => decodeText(bytes, path), bytes.toString("latin1"));
+  // The comments around the PEM blocks may have any encoding.
+  return (bytes[0] === DER_SEQUENCE ? pemOfDer(bytes) : undefined) ?? decodeLossily(bytes);
 }
 
 function pemOfDer(der: Buffer): string | undefined {

@@ -194,7 +194,8 @@ test("on a terminal progress rewrites one line, a table fits, and a log cannot s
 });
 
 test("completion offers what is deployed, and counts around what runs", async () => {
-  const offered = async (...words: string[]) => (await machine.cell(["__complete", "words", ...words])).stdout;
+  const offered = async (...words: string[]) =>
+    (await machine.cell(["__complete", "fish", ...words])).stdout.replaceAll("\0", "\n");
   expect(await offered("scale", "")).toBe("words\nhello\tup, 2 wanted\n");
   expect(await offered("scale", "hello", "")).toBe("words\n0\n1\n2\tas it is\n3\n4\n");
   expect(await offered("logs", "n")).toBe("words\nnucleus\tthe agent\n");

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { UsageError, wrongByte } from "../../lib/base/mod.ts";
+import { UsageError } from "../../lib/base/mod.ts";
 import { ownArgumentBytes } from "../../lib/host/sys/mod.ts";
 
 /**
@@ -8,6 +8,8 @@ import { ownArgumentBytes } from "../../lib/host/sys/mod.ts";
  */
 export function refuseNonUtf8Arguments(count: number): void {
   for (const [index, bytes] of ownArgumentBytes().slice(-count).entries()) {
-    if (!isUtf8(bytes)) throw new UsageError(`argument ${index + 1}: ${wrongByte(bytes)}`);
+    if (!isUtf8(bytes)) {
+      throw new UsageError(`argument ${index + 1}: it is not UTF-8. Set your terminal to UTF-8, or convert the text`);
+    }
   }
 }

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { CellError, errorCode, textEncodingOf } from "../../lib/base/mod.ts";
+import { CellError, decodeLossily, errorCode, markedEncoding } from "../../lib/base/mod.ts";
 import {
   type EmbeddedBounds,
   embeddedBoundsOf,
@@ -24,10 +24,9 @@ export class ClientFile {
       if (found?.isFile() === false) throw new Error("it is not a regular file; without --output the code is printed");
       return found && readFileSync(path);
     });
-    const encoding = bytes === undefined ? "utf-8" : textEncodingOf(bytes);
-    this.#isUtf16 = encoding !== "utf-8";
+    this.#isUtf16 = bytes !== undefined && markedEncoding(bytes) !== "utf-8";
     // Git may have changed the line ends, and an editor added a byte order mark.
-    this.#text = bytes && new TextDecoder(encoding).decode(bytes).replaceAll("\r\n", "\n");
+    this.#text = bytes && decodeLossily(bytes).replaceAll("\r\n", "\n");
   }
 
   /** The `--package` that the file was generated with. */

@@ -1,3 +1,4 @@
+import { shellWord } from "../../lib/base/mod.ts";
 import { publicMirrorText, type PublishedRelease } from "../../lib/registry/mod.ts";
 
 /** The number of key digits in the suggested name for the author. */
@@ -19,9 +20,4 @@ export function trustCommandLine(
   const mirror = mirrors.find((text) => !text.startsWith("/")) ?? mirrors[0];
   const option = mirror === undefined ? "" : ` --mirror ${shellWord(publicMirrorText(mirror))}`;
   return { trust: `cell registry trust ${author} ${authority}${option}`, name: `${author}/${service}` };
-}
-
-/** Quotes text as a single shell word. */
-export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { counted, OutcomeError } from "../../lib/base/mod.ts";
+import { counted, OutcomeError, shellWord } from "../../lib/base/mod.ts";
 import {
   type Amendment,
   existingSigner,
@@ -13,7 +13,6 @@ import { EXIT } from "../command/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { shellWord } from "./install_command_line.ts";
 
 /** The options of every `cell registry` command that appends to the user's own signed history of releases and keys. */
 export interface AmendOptions {

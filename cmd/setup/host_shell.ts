@@ -1,4 +1,4 @@
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, shellWord } from "../../lib/base/mod.ts";
 import { shareConnection, Ssh, THIS_MACHINE } from "../remote/ssh.ts";
 import { SET_SUDO_PROMPT, SUDO, SUDO_END } from "../remote/sudo_password.ts";
 
@@ -12,11 +12,6 @@ const MARKER = "--- cell script ---";
 /** The marker alone does not end the prompts in time, because stderr can overtake stdout. */
 const BEGIN = `echo ${SUDO_END} >&2; echo ${MARKER}`;
 const PREAMBLE = "set -eu; umask 022; cd /; export PATH=$PATH:/usr/local/bin:/usr/sbin:/sbin";
-
-/** Quotes `text` as a single shell word. */
-export function quote(text: string): string {
-  return `'${text.replaceAll("'", "'\\''")}'`;
-}
 
 /** Runs shell scripts on a host, all over one connection. A script ends at its first failed command. */
 export class HostShell {
@@ -39,7 +34,7 @@ export class HostShell {
    */
   runAsRoot(script: string, input?: Uint8Array): Promise<string> {
     const lines = [
-      `script=${quote(`${PREAMBLE}; ${BEGIN}\n${script}`)}`,
+      `script=${shellWord(`${PREAMBLE}; ${BEGIN}\n${script}`)}`,
       `[ "$(id -u)" != 0 ] || exec /bin/sh -c "$script"`,
       `command -v sudo >/dev/null || { echo "$(id -un) is not root, and there is no sudo. Log in as root" >&2; exit 1; }`,
       `exec ${SUDO} /bin/sh -c "$script"`,

@@ -1,10 +1,9 @@
 /** Decides what `cell setup` does, from the facts of a machine. It has no I/O, so `--dry-run` shows the real steps. */
 import { dirname } from "node:path";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, shellWord } from "../../lib/base/mod.ts";
 import { GOSSIP_PORT, NODE_PORT, type NodeSettings } from "../../lib/host/home/mod.ts";
 import type { Binary } from "./find_binary.ts";
 import { AS_AGENT, type HostFacts, NODE_FILE } from "./host_facts.ts";
-import { quote } from "./host_shell.ts";
 import {
   AGENT_BINARY,
   AGENT_HOME,
@@ -82,7 +81,7 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
       // Fail if `node.toml` exists but is unreadable. The earlier inspection cannot tell that from a missing file,
       // which this step would overwrite.
       `[ ! -e ${NODE_FILE} ] || ${AS_AGENT} cat ${NODE_FILE} >/dev/null`,
-      `printf %s ${quote(config.text)} | ${AS_AGENT} ${writeFile(`"$(realpath ${NODE_FILE})"`, "600")}`,
+      `printf %s ${shellWord(config.text)} | ${AS_AGENT} ${writeFile(`"$(realpath ${NODE_FILE})"`, "600")}`,
     );
   }
   const isRestarting = needsRestart(facts.unit);
@@ -91,7 +90,7 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
     add(
       `write ${UNIT_FILE}`,
       ...isRestarting ? [markPending("unit")] : [],
-      `printf %s ${quote(UNIT_TEXT)} | ${writeFile(UNIT_FILE, "644")}`,
+      `printf %s ${shellWord(UNIT_TEXT)} | ${writeFile(UNIT_FILE, "644")}`,
       "systemctl daemon-reload",
     );
   }

@@ -1,4 +1,4 @@
-import { CellError, MIB, textEncodingOf, wrongByte } from "../../lib/base/mod.ts";
+import { CellError, decodeText, markedEncoding, MIB } from "../../lib/base/mod.ts";
 
 /** The maximum size of a line, which matches the limit for RPC messages. */
 const LINE_BYTES_MAX = 64 * MIB;
@@ -11,11 +11,10 @@ export interface InputLine {
   text: string;
 }
 
-/** Yields the lines of stdin as they arrive, decoded from UTF-8 or UTF-16. Ending the iteration stops the reading. */
+/** Yields the lines of stdin as they arrive, decoded like `decodeText`. Ending the iteration stops the reading. */
 export async function* stdinLines(
   input: AsyncIterable<Uint8Array> = Bun.stdin.stream(),
 ): AsyncGenerator<InputLine, void, void> {
-  const decoder = new TextDecoder("utf-8", { fatal: true });
   let parts: Uint8Array[] = [];
   let pendingBytes = 0;
   let number = 0;
@@ -24,7 +23,7 @@ export async function* stdinLines(
     const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
     parts = [];
     pendingBytes = 0;
-    return { number, text: decode(decoder, bytes, number).trim() };
+    return { number, text: decodeText(bytes, `stdin, line ${number}`).trim() };
   };
   for await (const chunk of asUtf8(input)) {
     let start = 0;
@@ -44,14 +43,6 @@ export async function* stdinLines(
   if (parts.length > 0) {
     const line = finishLine();
     if (line.text !== "") yield line;
-  }
-}
-
-function decode(decoder: TextDecoder, bytes: Uint8Array, number: number): string {
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    throw new CellError("INVALID_ARGUMENT", `stdin, line ${number}: ${wrongByte(bytes)}`);
   }
 }
 
@@ -76,7 +67,7 @@ async function* asUtf8(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Ar
 }
 
 function converterFrom(beginning: Uint8Array): Convert {
-  const encoding = textEncodingOf(beginning);
+  const encoding = markedEncoding(beginning);
   if (encoding === "utf-8") return (chunk = new Uint8Array()) => chunk;
   const decoder = new TextDecoder(encoding, { fatal: true });
   const encoder = new TextEncoder();

@@ -1,69 +1,55 @@
 import { CellError } from "./errors.ts";
 
-/** The byte-order marks and the encodings that they indicate. */
-const MARKS: readonly (readonly [mark: readonly number[], encoding: TextEncoding])[] = [
-  [[0xef, 0xbb, 0xbf], "utf-8"],
-  [[0xff, 0xfe], "utf-16le"],
-  [[0xfe, 0xff], "utf-16be"],
-];
+const UTF8 = new TextDecoder("utf-8", { fatal: true });
 const LINE_FEED = 10;
-const REPLACEMENT = "\uFFFD";
+const ADVICE = "Save the text as UTF-8";
 
-/** The encodings that `decodeText` supports. */
-export type TextEncoding = "utf-8" | "utf-16le" | "utf-16be";
+/** Returns the encoding that a byte-order mark in the first two bytes names, and otherwise UTF-8. */
+export function markedEncoding([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+  if (first === 0xff && second === 0xfe) return "utf-16le";
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+}
 
 /**
- * Decodes a text file in UTF-8 or UTF-16, with or without a byte-order mark. For any other encoding, throws
- * INVALID_ARGUMENT with a message that begins with `name` and gives the line, the invalid byte and advice.
+ * Decodes UTF-8, or UTF-16 with a byte-order mark, and drops the mark. Throws INVALID_ARGUMENT for any other bytes,
+ * with a message that begins with `name`.
  */
 export function decodeText(bytes: Uint8Array, name: string): string {
-  const encoding = textEncodingOf(bytes);
+  const encoding = markedEncoding(bytes);
+  let text: string;
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    text = (encoding === "utf-8" ? UTF8 : new TextDecoder(encoding, { fatal: true })).decode(bytes);
   } catch {
-    const why = encoding === "utf-8" ? firstProblem(bytes) : ": it begins as UTF-16, but the rest is not valid UTF-16";
-    throw new CellError("INVALID_ARGUMENT", `${name}${why}`);
+    const why = encoding === "utf-8" ? wrongByte(bytes) : ": it begins as UTF-16, but the rest is not valid UTF-16";
+    throw new CellError("INVALID_ARGUMENT", `${name}${why}. ${ADVICE}`);
   }
+  // UTF-32, and UTF-16 without a mark, can pass the decoder. Their text then has a NUL beside each letter.
+  if (!text.slice(0, 2).includes("\0")) return text;
+  const why = "it has zero bytes, as UTF-32 and UTF-16 without a byte-order mark have";
+  throw new CellError("INVALID_ARGUMENT", `${name}: ${why}. ${ADVICE}`);
 }
 
-/** Detects the encoding of a text from its first bytes. Two bytes are enough. */
-export function textEncodingOf([first, second, third]: Uint8Array): TextEncoding {
-  const marked = MARKS.find(([[one, two, three]]) => first === one && second === two && (three ?? third) === third);
-  if (marked !== undefined) return marked[1];
-  // Without a byte-order mark, use the first character: it contains a zero byte in UTF-16, but not in UTF-8.
-  if (first === undefined || second === undefined || (first === 0) === (second === 0)) return "utf-8";
-  return second === 0 ? "utf-16le" : "utf-16be";
+/** Like `decodeText`, for a file that the runtime loads. The runtime would silently garble big-endian UTF-16. */
+export function decodeSource(bytes: Uint8Array, name: string): string {
+  if (markedEncoding(bytes) !== "utf-16be") return decodeText(bytes, name);
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `${name}: it is in UTF-16 of a kind that the runtime does not read. ${ADVICE}`,
+  );
 }
 
-/** Returns an error message that names the first invalid UTF-8 byte of a line and explains how to fix the file. */
-export function wrongByte(line: Uint8Array): string {
-  const byte = line[validLength(line)]!;
-  const letter = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
-  const hex = `0x${byte.toString(16).toUpperCase()}`;
-  return `the byte ${hex} is not UTF-8. In Windows-1252 (ANSI) it is "${letter}". Save the text as UTF-8`;
+/** Like `decodeText`, but invalid bytes become U+FFFD. It is for files in which only comments can have such bytes. */
+export function decodeLossily(bytes: Uint8Array): string {
+  return new TextDecoder(markedEncoding(bytes)).decode(bytes);
 }
 
-function firstProblem(bytes: Uint8Array): string {
-  const decoder = new TextDecoder("utf-8", { fatal: true });
-  for (let start = 0, line = 1;; line++) {
-    const feed = bytes.indexOf(LINE_FEED, start);
-    const text = bytes.subarray(start, feed === -1 ? undefined : feed);
-    try {
-      decoder.decode(text);
-    } catch {
-      return `:${line}: ${wrongByte(text)}`;
-    }
-    start = feed + 1;
-  }
-}
-
-/** Returns the number of bytes before the first invalid one. */
-function validLength(line: Uint8Array): number {
-  const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(line);
-  // The decoder replaces invalid bytes with U+FFFD. Encoding the text before that character gives its byte offset.
-  for (let at = text.indexOf(REPLACEMENT);; at = text.indexOf(REPLACEMENT, at + 1)) {
-    const length = new TextEncoder().encode(text.slice(0, at)).length;
-    const isWritten = line[length] === 0xef && line[length + 1] === 0xbf && line[length + 2] === 0xbd;
-    if (!isWritten) return length;
-  }
+/** Names the first byte that is not UTF-8, after its line if the text has lines. */
+function wrongByte(bytes: Uint8Array): string {
+  const repaired = new TextEncoder().encode(new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes));
+  // U+FFFD stands in for the wrong bytes, and begins with 0xEF.
+  const at = repaired.lastIndexOf(0xef, repaired.findIndex((byte, index) => byte !== bytes[index]));
+  const line = bytes.subarray(0, at).filter((byte) => byte === LINE_FEED).length + 1;
+  return `${bytes.includes(LINE_FEED) ? `:${line}` : ""}: the byte 0x${
+    bytes[at]!.toString(16).toUpperCase()
+  } is not UTF-8`;
 }

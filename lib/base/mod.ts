@@ -50,7 +50,7 @@ export * from "./node_labels.ts";
 export * from "./machine_conditions.ts";
 export * from "./pinned_nodes.ts";
 export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts";
-export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
+export { decodeLossily, decodeSource, decodeText, markedEncoding } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { amended, hasReason, outageOf, reasonOf, unserved, withReason } from "./error_reason.ts";
@@ -114,6 +114,7 @@ export {
 export * from "./unreachable_nodes.ts";
 export * from "./variable_template.ts";
 export { isSecretPlaceholder, withSecrets, withSecretWords } from "./secret_placeholder.ts";
+export { shellWord } from "./shell_word.ts";
 export { hasUsualQuoting, isShellCall, openQuoteOf } from "./shell_script.ts";
 export * from "./host_mount.ts";
 export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";

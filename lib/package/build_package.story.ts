@@ -147,7 +147,7 @@ test("a text whose letters the runtime would garble is refused", async () => {
   await using place = new TestHome();
   const source = place.write("hello.ts", `import x from "./greeting.txt";\n${HELLO}x;\n`);
   writeFileSync(join(place.folder, "greeting.txt"), Buffer.from("Grüße", "latin1"));
-  expect((await rejection(buildPackage(source))).message).toContain("greeting.txt:1: the byte 0xFC is not UTF-8");
+  expect((await rejection(buildPackage(source))).message).toContain("greeting.txt: the byte 0xFC is not UTF-8");
 });
 
 test.each(BROKEN)("%s is refused with its place, and nothing is left behind", async (_, files, where, message) => {

@@ -37,9 +37,9 @@ afterAll(async () => {
 
 test("every command explains itself, and the help and the completions know all of them", async () => {
   const help = (await machine.ok(["help", "commands"])).stdout;
-  const completed = (await machine.ok(["__complete", "words", ""])).stdout.split("\n").map((line) =>
-    line.split("\t")[0]
-  );
+  const completed = (await machine.ok(["__complete", "fish", ""])).stdout.replaceAll("\0", "\n").split("\n").map((
+    line,
+  ) => line.split("\t")[0]);
   for (const command of COMMANDS) {
     expect(help).toContain(`  ${command}`);
     expect(completed).toContain(command);
@@ -49,7 +49,7 @@ test("every command explains itself, and the help and the completions know all o
 
 test("names of deployed services are completed, running or not", async () => {
   await machine.deploy("dozing", `export function f(): void {}`, ["--instances", "0"]);
-  const completed = (await machine.ok(["__complete", "words", "scale", ""])).stdout;
+  const completed = (await machine.ok(["__complete", "fish", "scale", ""])).stdout.replaceAll("\0", "\n");
   for (const name of ["hello", "dozing"]) expect(completed).toContain(name);
   await machine.ok(["rm", "dozing"]);
 });

@@ -156,17 +156,19 @@ describe("calls", () => {
     ]);
   });
 
-  test("a body in UTF-16, with a byte-order mark, or in a declared Latin-1 is read", async () => {
+  test("a body with a byte-order mark is read, and one in another encoding is refused", async () => {
     const text = '{"name":"Jürgen"}';
     const bodies = [
       Buffer.from(`\ufeff${text}`),
       Buffer.from(`\ufeff${text}`, "utf16le"),
-      Buffer.from(text, "utf16le"),
-      Buffer.from(text, "latin1"),
     ];
     for (const body of bodies) {
       const asked = gateway.post("/shop/greet", body, { "content-type": "application/json; charset=ISO-8859-1" });
       expect(await answer(asked)).toEqual([200, { greeting: "Hello, Jürgen!" }]);
+    }
+    for (const body of [Buffer.from(text, "utf16le"), Buffer.from(text, "latin1")]) {
+      const refused = await gateway.post("/shop/greet", body, { "content-type": "application/json" });
+      expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining("not UTF-8")]);
     }
   });
 });

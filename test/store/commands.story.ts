@@ -254,7 +254,7 @@ test.concurrent("tab completion knows the commands below kv, their options and t
   await kv("put", "tab/one", "1");
   await kv("put", "tab/two", "2");
   const offered = async (...words: string[]) =>
-    (await machine.cell(["__complete", "words", ...words])).stdout.trimEnd().split("\n").slice(1)
+    (await machine.cell(["__complete", "fish", ...words])).stdout.replaceAll("\0", "\n").trimEnd().split("\n").slice(1)
       .map((line) => line.split("\t")[0]!);
   // Completion offers nothing if the store is slow to answer, and it reads keys from a member that may lag.
   const untilOffered = (count: number, ...words: string[]): Promise<string[]> =>

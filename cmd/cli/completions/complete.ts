@@ -14,14 +14,13 @@ import { onOneLine } from "../../terminal/escape_controls.ts";
  * | `line LINE WORDBREAKS`, up to the cursor | bash | a line: text quoted for the cursor's position, tab, description |
  * | `zsh WORD...`, the last as it was typed | zsh | the word and its display text, each followed by U+0000 |
  * | `fish WORD...` | fish | the word, tab, description, U+0000 |
- * | `words WORD...`, the last as it was typed | old scripts of zsh and fish | a line: the word, tab, description |
  *
  * zsh and fish quote the text that they insert. Words with control characters are omitted if the format cannot carry
  * them, or if the shell would send them to the terminal.
  */
 export async function main([mode = "", ...rest]: string[], program: Program): Promise<void> {
-  const answer = mode === "line" ? await forBash(rest, program) : await forOthers(mode, rest, program);
-  await printData(answer);
+  if (mode === "line") await printData(await forBash(rest, program));
+  else if (mode === "zsh" || mode === "fish") await printData(await forOthers(mode, rest, program));
 }
 
 async function forBash([line = "", breaks = ""]: string[], program: Program): Promise<string> {
@@ -31,7 +30,7 @@ async function forBash([line = "", breaks = ""]: string[], program: Program): Pr
     .map((record) => `${record}\n`).join("");
 }
 
-async function forOthers(mode: string, words: readonly string[], program: Program): Promise<string> {
+async function forOthers(mode: "zsh" | "fish", words: readonly string[], program: Program): Promise<string> {
   const last = words.at(-1) ?? "";
   const typed = mode === "fish" ? last : readTypedLine(last).words.join(" ");
   const { kind, candidates } = await fitting([...words.slice(0, -1), typed], program);
@@ -39,13 +38,12 @@ async function forOthers(mode: string, words: readonly string[], program: Progra
     if (mode !== "zsh") return described(value, about);
     return `${value}\0${onOneLine(value)}${about === undefined ? "" : `  -- ${onOneLine(about)}`}`;
   });
-  const end = mode === "zsh" || mode === "fish" ? "\0" : "\n";
-  return [kind, ...records].map((record) => record + end).join("");
+  return [kind, ...records].map((record) => `${record}\0`).join("");
 }
 
 /** Whether a shell inserts a word without sending control characters to its terminal: fish does send them, in quotes. */
-function canInsert(mode: string, word: string): boolean {
-  const other = mode === "fish" ? word.replaceAll("\n", "") : word;
+function canInsert(mode: "zsh" | "fish", word: string): boolean {
+  const other = word.replaceAll("\n", "");
   return mode === "zsh" || onOneLine(other) === other;
 }
 

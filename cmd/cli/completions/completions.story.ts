@@ -75,8 +75,6 @@ test("the scripts of zsh and fish ask the same question", async () => {
     expect(script.stdout).toContain(`__complete ${shell}`);
   }
   const ask = async (...words: string[]): Promise<string> => (await machine.cell(["__complete", ...words])).stdout;
-  expect(await ask("words", "call", "sh")).toBe("words\nshop\n");
-  expect(await ask("words", "call", "shop", "or")).toBe("words\norder\tTakes an order.\n");
   expect(await ask("zsh", "call", "shop", "or")).toBe("words\0order\0order  -- Takes an order.\0");
   expect(await ask("fish", "call", "shop", "or")).toBe("words\0order\tTakes an order.\0");
 });

@@ -32,8 +32,6 @@ const SHELLS: [title: string, shell: string, startUp: string, names: (keyof type
       ["commands", "quotes", "signs", "lines"],
       true,
     ],
-    ["zsh, saved script", "zsh", `${ZSH}source ${SAVED}/cell.zsh`, ["commands", "quotes", "signs"], false],
-    ["fish, saved script", "fish", `${FISH}source ${SAVED}/cell.fish`, ["commands", "quotes", "signs"], false],
   ];
 
 let machine: CommandMachine;

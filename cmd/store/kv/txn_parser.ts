@@ -1,4 +1,4 @@
-import { CellError, textEncodingOf, UsageError } from "../../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../../lib/base/mod.ts";
 import { NestingGauge } from "../../../lib/schema/json/mod.ts";
 import type { Condition, CountingOperation, Operation } from "../../../lib/store/client/mod.ts";
 import { OPERATIONS_MAX } from "../../../lib/store/kv/mod.ts";
@@ -63,7 +63,7 @@ export function depthCheck(): (chunk: Uint8Array) => void {
   const gauge = new NestingGauge("the transaction");
   let isJson: boolean | undefined;
   return (chunk) => {
-    isJson ??= textEncodingOf(chunk) === "utf-8" && new TextDecoder().decode(chunk).trimStart().startsWith("{");
+    isJson ??= new TextDecoder().decode(chunk).trimStart().startsWith("{");
     if (isJson) gauge.add(chunk);
   };
 }

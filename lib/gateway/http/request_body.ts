@@ -7,9 +7,9 @@ import {
   decodeText,
   errorCode,
   KIB,
+  markedEncoding,
   MIB,
   MINUTE,
-  textEncodingOf,
 } from "../../base/mod.ts";
 import { NestingGauge } from "../../schema/json/mod.ts";
 import { HttpError, quoted, refusal } from "../http_mapping/mod.ts";
@@ -32,8 +32,6 @@ const RECEIVE_MS_MAX = 2 * MINUTE;
 /** The number of lines that are read before yielding to the event loop. */
 const LINES_PER_TURN = 1024;
 const LINE_FEED = 10;
-
-const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /** Reads the bodies of one listener's requests, within bounds on their size and time. */
 export class RequestBodies {
@@ -58,7 +56,7 @@ export class RequestBodies {
       this.#reserve(bytes.length);
       this.#unpackedBytes.set(request, bytes.length);
     }
-    return textOf(bytes, request, "the body");
+    return decodeText(bytes, "the body");
   }
 
   /** Releases the memory budget of a request's `text` after its call has ended. */
@@ -71,7 +69,7 @@ export class RequestBodies {
   async *lines(request: Request): AsyncGenerator<string, void, void> {
     let count = 0;
     for await (const line of this.#pieces(request, "lines")) {
-      yield textOf(line, request, "the body");
+      yield decodeText(line, "the body");
       if (++count % LINES_PER_TURN === 0) await nextTurn();
     }
   }
@@ -146,7 +144,7 @@ export async function* linesOf(text: string): AsyncGenerator<string, void, void>
  * Returns a nesting-depth gauge that has been fed `bytes`. Undefined for UTF-16, whose depth is checked during parsing.
  */
 function gaugeAfter(bytes: Uint8Array): NestingGauge | undefined {
-  const gauge = textEncodingOf(bytes) === "utf-8" ? new NestingGauge("the body") : undefined;
+  const gauge = markedEncoding(bytes) === "utf-8" ? new NestingGauge("the body") : undefined;
   gauge?.add(bytes);
   return gauge;
 }
@@ -172,17 +170,6 @@ function encodingOf({ headers }: Request): "gzip" | "identity" {
   if (encoding === "gzip" || encoding === "identity") return encoding;
   const message = `Content-Encoding: expected gzip or none, found ${quoted(encoding)}`;
   throw new HttpError(415, "INVALID_ARGUMENT", message, { "Accept-Encoding": "gzip" });
-}
-
-/** Decodes a body as UTF-8 or UTF-16, or else as the Latin-1 that Content-Type names. */
-function textOf(bytes: Uint8Array, { headers }: Request, what: string): string {
-  if (textEncodingOf(bytes) !== "utf-8") return decodeText(bytes, what);
-  try {
-    return utf8.decode(bytes);
-  } catch {
-    const isLatin = /charset="?(?:iso-8859-1|latin1|windows-1252)\b/i.test(headers.get("content-type") ?? "");
-    return isLatin ? new TextDecoder("windows-1252").decode(bytes) : decodeText(bytes, what);
-  }
 }
 
 function tooLong(what: string): CellError {

@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CellError, textEncodingOf, toCellError } from "../../base/mod.ts";
+import { CellError, markedEncoding, toCellError } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { assertNoLink, ProjectFolder } from "../proposal/mod.ts";
 import type { FileChange } from "./file_change.ts";
@@ -50,7 +50,7 @@ function modeOf(file: string): number {
 }
 
 function encodedLike(original: Uint8Array, text: string): Uint8Array {
-  const encoding = textEncodingOf(original);
+  const encoding = markedEncoding(original);
   const hasMark = new TextDecoder(encoding, { ignoreBOM: true }).decode(original).startsWith(BYTE_ORDER_MARK);
   const bytes = Buffer.from(hasMark ? BYTE_ORDER_MARK + text : text, encoding === "utf-8" ? "utf8" : "utf16le");
   return encoding === "utf-16be" ? bytes.swap16() : bytes;

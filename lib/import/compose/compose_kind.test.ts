@@ -179,7 +179,7 @@ services:
   web: { extends: { file: sub/more.yml, service: base }, environment: { <<: *a, B: true, TWO: }, user: ann }
   debug: { image: debug, profiles: [debug] }`;
   const { tables } = imported({
-    "c.yml": Buffer.from(text.replaceAll("\n", "\r\n"), "utf16le"),
+    "c.yml": Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le"),
     "compose.override.yml": "services:\n  web:\n    command: b 'c d'\n    environment: [D=4]\n    user: !reset null",
     "sub/more.yml": "services: { base: { image: base, command: [a], env_file: [{ path: e }] } }",
     "sub/e": "E_NAME='$ONE'",

@@ -142,7 +142,7 @@ test("a file that is huge, not UTF-8, or none is refused with its path", async (
   const path = place.write("cell.toml", "#".repeat(100_000));
   expect(() => readServiceConfig(place.folder)).toThrow(`reading ${path}: it has more than 65536 bytes`);
   await Bun.write(path, new Uint8Array([0x5b, 0xff, 0x5d]));
-  expect(() => readServiceConfig(place.folder)).toThrow(`reading ${path}:1: the byte 0xFF is not UTF-8`);
+  expect(() => readServiceConfig(place.folder)).toThrow(`reading ${path}: the byte 0xFF is not UTF-8`);
   place.write("sub/cell.toml/x", "");
   expect(() => readServiceConfig(join(place.folder, "sub"))).toThrow(
     `reading ${join(place.folder, "sub", "cell.toml")}:`,

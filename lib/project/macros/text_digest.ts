@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { textEncodingOf, tolerating } from "../../base/mod.ts";
+import { decodeLossily, tolerating } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 
 /** The path of the lock file that records the macros' answers, relative to a project. */
@@ -21,8 +21,7 @@ export function readPlainText(path: string): string | undefined {
   return tolerating(["ENOENT", "ENOTDIR"], () => {
     // A pipe or a device may never end.
     if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
-    const bytes = readFileSync(path);
-    return plainText(new TextDecoder(textEncodingOf(bytes)).decode(bytes));
+    return plainText(decodeLossily(readFileSync(path)));
   });
 }
 

@@ -19,9 +19,9 @@ function readAs(bytes: Uint8Array, type: string, name: string): void {
 
 test("a text that is imported has to be in an encoding that the runtime reads", () => {
   const ansi = Buffer.from(WORD, "latin1");
-  const utf16 = Buffer.from(WORD, "utf16le");
+  const utf16 = Buffer.from(`\ufeff${WORD}`, "utf16le").swap16();
   for (const [type, name] of [["text", "greeting.md"], ["", "greeting.txt"]] as const) {
-    expect(() => readAs(ansi, type, name)).toThrow(`${name}:1: the byte 0xFC is not UTF-8`);
+    expect(() => readAs(ansi, type, name)).toThrow(`${name}: the byte 0xFC is not UTF-8`);
     expect(() => readAs(utf16, type, name)).toThrow("UTF-16 of a kind that the runtime does not read");
     readAs(Buffer.from(WORD), type, name);
     readAs(Buffer.from(`\ufeff${WORD}`, "utf16le"), type, name);

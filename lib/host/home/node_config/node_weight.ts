@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { textEncodingOf } from "../../../base/mod.ts";
+import { decodeLossily } from "../../../base/mod.ts";
 import { between, parseToml, parseValue, valueAt, type ValueType } from "../../toml/mod.ts";
 
 /** The value type of `[node] weight`. */
@@ -20,6 +20,5 @@ export function readNodeWeight(path: string): number {
  * they must not keep the agent from starting.
  */
 export function nodeTextOf(path: string): string {
-  const bytes = readFileSync(path);
-  return new TextDecoder(textEncodingOf(bytes)).decode(bytes);
+  return decodeLossily(readFileSync(path));
 }

@@ -3,6 +3,7 @@
  * surrogate from U+DC80 to U+DCFF, like Python's `surrogateescape`. `toWellFormed` makes such a name printable.
  * The runtime's `node:path` replaces lone surrogates, so this file has the three functions that such paths need.
  */
+import { isUtf8 } from "node:buffer";
 
 const ESCAPE_BASE = 0xdc00;
 const CHARACTER_BYTES = [1, 2, 3, 4];
@@ -47,8 +48,4 @@ export function folderOf(path: string): string {
 /** Like `basename` of `node:path`, for a path without a slash at its end. */
 export function nameOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
-}
-
-function isUtf8(bytes: Buffer): boolean {
-  return Buffer.from(bytes.toString()).equals(bytes);
 }

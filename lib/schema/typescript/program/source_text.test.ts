@@ -30,7 +30,7 @@ test("sources are read as editors save them", async () => {
 });
 
 test("an encoding that the runtime would garble is refused, also in a file that is imported", async () => {
-  const advice = 'the byte 0xF6 is not UTF-8. In Windows-1252 (ANSI) it is "ö". Save the text as UTF-8';
+  const advice = "the byte 0xF6 is not UTF-8. Save the text as UTF-8";
   expect(await read(Buffer.from(SOURCE, "latin1"), Buffer.from(CITY))).toContain(`home.ts:2: ${advice}`);
   expect(await read(Buffer.from(SOURCE), Buffer.from(CITY, "latin1"))).toContain(`city.ts:1: ${advice}`);
   const swapped = Buffer.from(`\uFEFF${SOURCE}`, "utf16le").swap16();
