@@ -32,8 +32,7 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /**
- * How long `cell members promote` and `cell members recovery` wait by default for outdated agents and workers to
- * restart.
+ * How long `cell members promote` waits by default for a node that is off.
  */
 const WAIT_MS = 30 * SECOND;
 

@@ -32,7 +32,7 @@ const COLUMNS = leftColumns(["HOLDER", "KEY", "STATE", "PROMOTED BY", "VOTES AGA
 export interface AuthorityOptions {
   /** The file with the recovery key that signs the change. */
   readonly recovery?: string | undefined;
-  /** How long a promotion waits for outdated agents and workers, in milliseconds. */
+  /** How long a promotion waits for a node that is off, in milliseconds. */
   readonly waitMs: number;
 }
 
@@ -70,15 +70,14 @@ export async function demote(name: string, { recovery }: AuthorityOptions): Prom
 }
 
 /** `cell members recovery FILE`; "-" prints the key. */
-export async function makeRecoveryKey(file: string, { recovery, waitMs }: AuthorityOptions): Promise<void> {
+export async function makeRecoveryKey(file: string, { recovery }: AuthorityOptions): Promise<void> {
   const signer = await readRecoveryFile(recovery);
   await using agent = await connectToAgent();
   const { publicKey, text } = newRecoveryKey((await agent.cluster()).cluster);
   // Write the file first, because an authority whose key nobody has would still count in every vote.
   if (file !== "-") createRecoveryFile(file, text);
   const where = file === "-" ? "on stdout" : `in ${file}`;
-  const add = () => agent.addRecoveryKey(publicKey, signer);
-  const { holder } = await whenAccepted(add, waitMs).catch(async (error) => {
+  const { holder } = await agent.addRecoveryKey(publicKey, signer).catch(async (error) => {
     if (!isRefusal(error)) {
       if (file === "-") await print(text);
       say(

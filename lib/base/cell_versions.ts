@@ -1,4 +1,4 @@
-/** The versions of Cell. Keys, methods between agents and kinds of records each name the first that understands them. */
+/** The versions of Cell. Keys, methods between agents and types of extensions name the first that understands them. */
 export const CELL_VERSIONS = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"] as const;
 
 /** A released version of Cell, or this one. */

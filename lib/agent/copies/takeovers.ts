@@ -6,7 +6,7 @@ import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
 import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 import type { Takeover } from "../../data/copy/mod.ts";
 
-const TAKEOVER: ExtensionType = { name: "data-takeover", since: "0.3.0", version: 1, signers: "managers" };
+const TAKEOVER: ExtensionType = { name: "data-takeover", version: 1, signers: "managers" };
 const CHECKSUM_LENGTH_MAX = 64;
 
 /** Publishes this node's last takeover of a service's data. Resolves when the record is on disk. */

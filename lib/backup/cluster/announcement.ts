@@ -2,7 +2,7 @@
 import { shortened } from "../../base/mod.ts";
 import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 
-const CLUSTER_BACKUP: ExtensionType = { name: "cluster-backup", since: "0.4.0", version: 1, signers: "managers" };
+const CLUSTER_BACKUP: ExtensionType = { name: "cluster-backup", version: 1, signers: "managers" };
 /** The record only names the place in messages. So many characters of any kind fit into it. */
 const PLACE_LENGTH_MAX = 120;
 

@@ -6,7 +6,7 @@ import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import { announcementOf } from "./announcement.ts";
 
-const LOST_WRITER: ExtensionType = { name: "backup-writer-lost", since: "0.4.0", version: 1, signers: "managers" };
+const LOST_WRITER: ExtensionType = { name: "backup-writer-lost", version: 1, signers: "managers" };
 /** The payload is the place, or begins with this word, which ends the alarm. An empty one would only withdraw this node's own statement. */
 const SETTLED = "settled";
 

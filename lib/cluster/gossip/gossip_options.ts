@@ -49,10 +49,7 @@ export interface GossipEvents {
    * Called when a node is revoked. The handler must close the connections to it, or all connections if it is this node.
    */
   onRevoked?(node: NodeId): void;
-  /**
-   * Called when a member answers a direct ping. `sample` is the member's `answerPingsWith` value; older versions send
-   * none.
-   */
+  /** Called when a member answers a direct ping. `sample` is the member's `answerPingsWith` value, if it has one yet. */
   onRoundTrip?(node: NodeId, rttMs: number, sample: Uint8Array | undefined): void;
   /** A member has become far, or near again (see `isFar`). */
   onDistances?(): void;

@@ -49,7 +49,7 @@
  * that member, at most once in ten seconds because the address may be forged.
  *
  * **Coordinates** are computed elsewhere (`lib/cluster/coordinates`). Gossip times the pings, and carries two opaque
- * payloads: a sample with each answer to a ping, and broadcasts of published coordinates. Older versions ignore both.
+ * payloads: a sample with each answer to a ping, and broadcasts of published coordinates.
  *
  * **Clocks.** Two nodes whose clocks differ by more than the tolerance ignore each other. A node that ignores a hello
  * for that reason occasionally sends a hello back, so both nodes can warn their operators (`ClockSkewWarning`).

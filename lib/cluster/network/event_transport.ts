@@ -1,4 +1,3 @@
-import { CellError } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { KnownMembers } from "../persistence/mod.ts";
@@ -56,16 +55,9 @@ export class EventTransport {
     return this.remoteNodes.nameOf(node) ?? this.known.everybody().find(({ id }) => id === node)?.name ?? shortId(node);
   }
 
-  /** Sends an events query to a node's agent. Returns undefined if its version does not support events. */
-  async ask(node: string, question: string, argument: Uint8Array): Promise<Uint8Array | undefined> {
-    try {
-      return await this.remoteNodes.agentOf(node).askEvents(question, argument);
-    } catch (error) {
-      if (error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "UNIMPLEMENTED")) {
-        return undefined;
-      }
-      throw error;
-    }
+  /** Sends an events query to a node's agent. */
+  async ask(node: string, question: string, argument: Uint8Array): Promise<Uint8Array> {
+    return await this.remoteNodes.agentOf(node).askEvents(question, argument);
   }
 
   async *openChannel(

@@ -9,7 +9,7 @@ const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 /**
  * The byte that a joining machine appends to the token's secret to declare that it supports multiple root keys. It
  * cannot be a field of the request: unauthenticated peers do not negotiate schemas, so a changed schema would keep
- * machines of version 5e40779 from joining.
+ * machines of the previous version from joining.
  */
 export const KNOWS_ROOTS = 1;
 

@@ -33,7 +33,5 @@ export async function requireAnswer<Name extends keyof Questions>(
 ): Promise<Questions[Name][1]> {
   if (link === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
   const [argumentCodec, answerCodec] = QUESTIONS[question];
-  const bytes = await link.ask(node, question, argumentCodec.encode(argument));
-  if (bytes === undefined) throw new CellError("UNIMPLEMENTED", "its agent is too old for this");
-  return answerCodec.decode(bytes);
+  return answerCodec.decode(await link.ask(node, question, argumentCodec.encode(argument)));
 }

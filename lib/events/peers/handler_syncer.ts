@@ -148,7 +148,7 @@ export class HandlerSyncer {
     let isDone = true;
     try {
       const answer = await link.ask(node, "news", SYNC_MESSAGE.encode(this.registry.syncMessage(link.selfId)));
-      if (answer !== undefined) this.registry.learn(link.selfId, node, SYNC_MESSAGE.decode(answer));
+      this.registry.learn(link.selfId, node, SYNC_MESSAGE.decode(answer));
     } catch (thrown) {
       isDone = false;
       // Log only invalid messages: the cluster module already logs unreachable members.

@@ -1,4 +1,4 @@
-import { answerWithin, type CellError, SECOND } from "../../base/mod.ts";
+import { answerWithin, SECOND } from "../../base/mod.ts";
 import { DEMANDS_MAX, LOCAL } from "../core/mod.ts";
 import { type Questions, requireAnswer } from "../peers/mod.ts";
 import type { StoredTotals } from "../storage/mod.ts";
@@ -108,8 +108,8 @@ export class BacklogReporter {
       outdated.filter(({ id }, index) => index < toldMax || demands.has(id)).map(({ id, stamp }) => {
         this.#makeRoomFor(id, this.#told);
         this.#told.set(id, { stamp, atMs: performance.now() });
-        return requireAnswer(link, id, "backlog", reportFor(id)).catch(({ code }: CellError) => {
-          if (code !== "UNIMPLEMENTED") this.#told.set(id, { stamp: "", atMs: performance.now() });
+        return requireAnswer(link, id, "backlog", reportFor(id)).catch(() => {
+          this.#told.set(id, { stamp: "", atMs: performance.now() });
         });
       }),
     );

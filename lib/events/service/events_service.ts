@@ -246,7 +246,7 @@ export class EventsService implements EventsApi {
     await mapConcurrent(link.liveMembers(), ASKED_AT_ONCE, async ({ id }) => {
       try {
         const bytes = await link.ask(id, question, argumentCodec.encode(argument));
-        if (bytes !== undefined) answers.push({ node: link.nameOf(id), answer: answerCodec.decode(bytes) });
+        answers.push({ node: link.nameOf(id), answer: answerCodec.decode(bytes) });
       } catch {
         silent.push(link.nameOf(id));
       }

@@ -1,5 +1,5 @@
 /**
- * The encoding of an `Attempt`. The wire has no field for `Attempt.hook`: release cfcee229 writes and compares the
+ * The encoding of an `Attempt`. The wire has no field for `Attempt.hook`: every release writes and compares the
  * sentences and the release id below, so none of them may change.
  */
 import type { ByteReader, ByteWriter } from "../../base/mod.ts";

@@ -14,7 +14,6 @@ import {
   type Conflict,
   type ExtensionRecord,
   NO_VERSION,
-  type RECORD_KINDS,
   type RecordBody,
   type RecordKind,
   type SecretRecord,
@@ -24,14 +23,13 @@ import {
 import { bitsOf, HOST_BYTES_MAX, readChoice, readFlags, readWord, serviceName } from "./field_codec.ts";
 import { readSizing, writeSizing } from "./size_codec.ts";
 
-/** The kinds that Cell 0.1.0 understands. */
-export type NumberedKind = {
-  [Kind in RecordKind]: (typeof RECORD_KINDS)[Kind]["since"] extends "0.1.0" ? Kind : never;
-}[RecordKind];
+/** A kind's index is its number on the wire. */
+const NUMBERED = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
+
+/** The kinds that have a number. */
+export type NumberedKind = typeof NUMBERED[number];
 type LaterKind = Exclude<RecordKind, NumberedKind>;
 
-/** A kind's index is its number on the wire. */
-const NUMBERED: readonly NumberedKind[] = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"];
 /** The conflict that each later kind poses as. */
 const DISGUISES: Readonly<Record<LaterKind, Conflict["kind"]>> = {
   secret: "code-conflict",

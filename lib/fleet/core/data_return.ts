@@ -30,7 +30,7 @@ export const RETURN_AFTER_MS: number = 2 * MINUTE;
 const DOUBLINGS_MAX = 7;
 /** After this time without a return, the wait is `RETURN_AFTER_MS` again. */
 const RETURNS_COUNTED_MS = 1 * DAY;
-const IN_USE: ExtensionType = { name: "data-in-use", since: "0.3.0", version: 1, signers: "managers" };
+const IN_USE: ExtensionType = { name: "data-in-use", version: 1, signers: "managers" };
 /** How often both nodes check whether the data is in use, while a return is ahead. */
 const USE_POLL_MS = 1 * SECOND;
 

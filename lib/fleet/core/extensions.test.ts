@@ -11,7 +11,7 @@ import { FakeAuthority, fakeSignature } from "./testing/fake_keys.ts";
 import { SAMPLE_CONFLICT, SAMPLE_EXTENSION, SAMPLE_SIZE, SAMPLE_TIME_MS } from "./testing/sample_records.ts";
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 
-const REPORT: ExtensionType = { name: "example", since: "0.3.0", version: 1, signers: "members" };
+const REPORT: ExtensionType = { name: "example", version: 1, signers: "members" };
 const ANN = "aa".repeat(16);
 const BOB = "bb".repeat(16);
 const STRANGER = "cc".repeat(16);

@@ -19,8 +19,8 @@ import { compareRecords, EXTENSION_SLOTS, isSameBody, slotSubject } from "./sign
 export interface ExtensionType {
   /** Up to 32 lower-case letters, digits and hyphens. It begins with a letter. */
   readonly name: string;
-  /** The first version of Cell that understands the type. Older nodes only store and forward it. */
-  readonly since: CellVersion;
+  /** The first version of Cell that understands the type. Older nodes only store and forward it. @default all that share a cluster */
+  readonly since?: CellVersion;
   /** The version of the payload that this binary writes, and the highest that it reads. */
   readonly version: number;
   /** Whose statements count: those of all members for a report, those of the reader's managers for an instruction. */

@@ -3,7 +3,7 @@ import { place } from "./placement.ts";
 import type { Move, Sizing } from "./record_types.ts";
 import { type ChoiceContext, reportsOf } from "./service_plan.ts";
 
-/** The label of a node with a public gateway. Nodes of cfcee229 and earlier do not set it. */
+/** The label of a node with a public gateway. */
 export const PUBLIC_LABEL = "_public";
 
 /** Whether visitors arrive at a node. */

@@ -9,7 +9,6 @@ import type { ChoiceContext, IntermittentCopies, Plan } from "./service_plan.ts"
 /** The statement of an owner: the ids of the followers that come and go. Its key is the service. */
 export const INTERMITTENT_COPIES: ExtensionType = {
   name: "intermittent-copies",
-  since: "0.3.0",
   version: 1,
   signers: "managers",
 };

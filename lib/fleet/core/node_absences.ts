@@ -7,7 +7,7 @@ import { DAY, setBounded } from "../../base/mod.ts";
 import { isPublicNode } from "./first_data_node.ts";
 import type { FleetMember, MemberNode } from "./fleet_membership.ts";
 
-/** The label of a machine that is built to sleep. Nodes of cfcee229 and earlier do not set it. */
+/** The label of a machine that is built to sleep. */
 export const LAPTOP_LABEL = "_laptop";
 /** A node comes and goes if it has returned this often within `COUNTED_MS`. A single return is usually a reboot. */
 const RETURNS_MIN = 2;

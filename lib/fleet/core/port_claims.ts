@@ -10,7 +10,7 @@ import type { SiteClaim } from "./record_types.ts";
 import { type DatedClaim, isStanding, portClaim, portOf, SiteOwners } from "./site_claims.ts";
 
 /** The key is the service. The payload is a count, and then the number, the time and `isKept` of each port. */
-export const PORT_CLAIMS: ExtensionType = { name: "public-ports", since: "0.3.0", version: 1, signers: "managers" };
+export const PORT_CLAIMS: ExtensionType = { name: "public-ports", version: 1, signers: "managers" };
 /** So many fit into a payload. Only a service with four different releases at once could have more. */
 const PORTS_MAX = 56;
 

@@ -9,7 +9,7 @@ import { type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { VersionId } from "./record_types.ts";
 import { type ChoiceContext, highestEpoch, type Plan, type PlanContext } from "./service_plan.ts";
 
-const PREFERRED_OWNER: ExtensionType = { name: "preferred-owner", since: "0.3.0", version: 1, signers: "managers" };
+const PREFERRED_OWNER: ExtensionType = { name: "preferred-owner", version: 1, signers: "managers" };
 /** A failover raises the epoch by one. New data and `cell data takeover` raise it by at least this much. */
 const NEW_HISTORY_EPOCHS = 1000;
 

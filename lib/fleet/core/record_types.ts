@@ -1,5 +1,5 @@
 import type { Keep, Spread } from "../../service/agent_api/mod.ts";
-import { type CellVersion, type Conditions, SECOND } from "../../base/mod.ts";
+import { type Conditions, SECOND } from "../../base/mod.ts";
 
 /**
  * A random id of 16 hexadecimal digits for one version of a `CodeRecord` or `SizeRecord`. Unlike version numbers, ids
@@ -412,21 +412,6 @@ export type RecordBody =
 
 /** The kind of a record. */
 export type RecordKind = RecordBody["kind"];
-
-/** The first version of Cell that understands each kind of record. */
-export const RECORD_KINDS = {
-  code: { since: "0.1.0" },
-  size: { since: "0.1.0" },
-  node: { since: "0.1.0" },
-  holding: { since: "0.1.0" },
-  "code-conflict": { since: "0.1.0" },
-  "size-conflict": { since: "0.1.0" },
-  note: { since: "0.1.0" },
-  secret: { since: "0.2.0" },
-  site: { since: "0.2.0" },
-  app: { since: "0.2.0" },
-  extension: { since: "0.3.0" },
-} as const satisfies Record<RecordKind, { readonly since: CellVersion }>;
 
 /** A node that has written or signed a record. */
 export interface Author {

@@ -9,12 +9,12 @@ import { isStanding, recordedClaims } from "./site_claims.ts";
 
 /**
  * The key is the service. The payload has the fields of `SiteStatement`. The names of `redirectFrom` may not fit, so it has
- * their hashes, and the site records have the names. The hash of the settings follows, which Cell 0.3.0 does not read.
+ * their hashes, and the site records have the names. The hash of the settings follows.
  * A private site has its page and redirects only after that, because such a gateway would show them to everybody.
  */
-export const SITE_RULES: ExtensionType = { name: "site-rules", since: "0.3.0", version: 1, signers: "managers" };
+export const SITE_RULES: ExtensionType = { name: "site-rules", version: 1, signers: "managers" };
 /** The pieces of the JSON of `SiteStatement.settings`. The key is the service, a space and the piece's index. */
-export const SITE_SETTINGS: ExtensionType = { name: "site-settings", since: "0.4.0", version: 1, signers: "managers" };
+export const SITE_SETTINGS: ExtensionType = { name: "site-settings", version: 1, signers: "managers" };
 const PIECES_MAX = 64;
 const HASH_BYTES = 8;
 const SHA256_DIGITS = 64;

@@ -38,7 +38,7 @@ test.each([
 test("each version names the keys that need it", () => {
   const toml = '[cell.http]\npassword = "PASSWORD"\nsticky = true\n[cell.data]\nstay_up = true';
   expect(versionNeeds(manifestOf(toml, { app: { name: "shop", prefixed: ["web"] } }))).toEqual([
-    { condition: "_format8=1", refusal: "runs a cell that is too old for password, sticky and prefix. Upgrade it" },
+    { condition: "_format8=1", refusal: "runs a cell that is too old for password and sticky. Upgrade it" },
     {
       condition: "_format9=1",
       refusal:
@@ -68,11 +68,11 @@ test("a key that needs a version's format is among the settings of a manifest, w
 });
 
 test.each([
-  [{ allow: ["*@*"] }, '"*@*" in allow'],
-  [{ openImports: { "alice/exchange": `ed25519:${"a".repeat(64)}/exchange` } }, "cell:alice/exchange"],
-])("an older node is refused the open network by name: %j", (fields, name) => {
+  { allow: ["*@*"] },
+  { openImports: { "alice/exchange": `ed25519:${"a".repeat(64)}/exchange` } },
+])("the open network needs the format of its version: %j", (fields) => {
   const manifest = manifestOf("", fields);
-  expect(versionNeeds(manifest).map(({ refusal }) => refusal)).toEqual([expect.stringContaining(name)]);
+  expect(versionNeeds(manifest).map(({ condition }) => condition)).toEqual(["_format9=1"]);
   expect(formatOf(manifest)).toBeGreaterThan(8);
 });
 
@@ -84,7 +84,7 @@ test("a command of a Python package needs a new node with python3, unless Cell 0
       tree: { folder: "app", executables: ["app/vendor/bin/gunicorn"], links: {}, native: {}, shown: {}, options: {} },
     });
   const completed = withFiles("app/vendor/bin/cell-environment");
-  expect(versionNeeds(completed)[0]?.refusal).toContain("too old for the commands of Python packages");
+  expect(versionNeeds(completed)[0]?.condition).toBe("_format9=1");
   expect(conditionsOfPackage(completed).join()).toContain("python3");
   expect(versionNeeds(withFiles())).toEqual([]);
   expect(conditionsOfPackage(withFiles()).join()).toContain("gunicorn");

@@ -26,7 +26,7 @@ test("a package above 256 MiB is sent to a node, and refused by name for older n
   await using place = new TestHome();
   const { sha256, path } = write(place, SMALL_PACKAGE.bytesMax + 1);
   const manifest = packageManifest(sha256);
-  expect(versionNeeds(manifest)[0]!.refusal).toContain("too old for a package above 256 MiB");
+  expect(versionNeeds(manifest)[0]!.condition).toBe("_format9=1");
   expect(openingTimeMs(manifest)).toBeGreaterThan(25 * SECOND);
   expect(() => packageFiles(sha256)).toThrow("the registry does not carry");
 

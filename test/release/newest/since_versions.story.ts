@@ -1,11 +1,10 @@
-/** Holds the `since` of each method between agents, kind of record and type of extension against the newest release's sources. */
+/** Holds the `since` of each method between agents and type of extension against the newest release's sources. */
 import { expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CELL_VERSIONS, type CellVersion, MINUTE } from "../../../lib/base/mod.ts";
 import { PEER_METHODS } from "../../../lib/cluster/peer_api/peer_methods.ts";
-import { RECORD_KINDS } from "../../../lib/fleet/core/record_types.ts";
 import { ROOT } from "../../architecture/import_graph.ts";
 import { NEWEST_RELEASE, unpackRelease, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
@@ -28,12 +27,7 @@ function extensionTypesIn(root: string): Table {
   ]));
 }
 
-function recordKindsIn(path: string): string[] {
-  const fields = readFileSync(path, "utf8").match(/(?<=readonly kind: )".*"/g)!;
-  return fields.flatMap((union) => union.replaceAll('"', "").split(" | ")).sort();
-}
-
-const title = `${VERSION} has exactly the methods, record kinds and extension types that say so`;
+const title = `${VERSION} has exactly the methods and extension types that say so`;
 test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(title, async () => {
   const folder = mkdtempSync(join(tmpdir(), "released-"));
   try {
@@ -42,7 +36,6 @@ test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(title, async () =
     // This version may have dropped a method that the release calls only on still older nodes.
     const methods = Object.keys(PEER_SCHEMA.methods).filter((name) => name in PEER_METHODS);
     expect(namesIn(VERSION, PEER_METHODS)).toEqual(methods.sort());
-    expect(namesIn(VERSION, RECORD_KINDS)).toEqual(recordKindsIn(join(folder, "lib/fleet/core/record_types.ts")));
     expect(namesIn(VERSION, extensionTypesIn(ROOT))).toEqual(Object.keys(extensionTypesIn(folder)).sort());
   } finally {
     rmSync(folder, { recursive: true, force: true });
