@@ -6,7 +6,7 @@ import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { ROLES } from "../../cmd/roles.ts";
 
 const ROOT = join(import.meta.dir, "../..");
-const PAGES = ["README.md", ...new Bun.Glob("docs/**/*.md").scanSync(ROOT)];
+const PAGES = ["README.md", "CHANGELOG.md", ...new Bun.Glob("docs/**/*.md").scanSync(ROOT)];
 
 function read(file: string): string {
   return readFileSync(join(ROOT, file), "utf8");
