@@ -6,12 +6,11 @@
 import { isPin, type PinnedNode, pinnedNodesIn } from "./pinned_nodes.ts";
 import { orElse } from "./tolerate_errors.ts";
 import { type Labels, unmetCondition } from "./node_labels.ts";
-import { tooOldFor } from "./cell_versions.ts";
 import { LEASE_MS, LEASE_MS_MIN } from "./lease_timing.ts";
 import { conditionFor, FEATURE_LABELS, lackedFeatureText } from "./node_features.ts";
 
 const PLATFORM = "_platform";
-/** Names the processor and the C library on Linux, such as "x64-musl". Cell 0.2.0 lacks this label. */
+/** Names the processor and the C library on Linux, such as "x64-musl". */
 const LIBC = "_libc";
 const LACKS = "_lacks/";
 /** Marks a service that has at most one replica per node. Every node meets this condition. */
@@ -50,9 +49,6 @@ export const OPEN_FILES_CONDITION: string = `${LACKS}${OPEN_FILES_SUPPORT}!=1`;
 const HOST_PATH = "@host";
 /** The conditions for an image's paths have to fit into the service's record, beside all others. */
 const HOST_PATHS_BYTES_MAX = 320;
-
-/** The phrase after the name of a node that runs Cell 0.2.0 or earlier. */
-export const TOO_OLD_FOR_IMAGES: string = tooOldFor("images");
 
 /** Marks a service with `failover = "manual"`. Every node meets this condition. */
 export const MANUAL_FAILOVER_CONDITION: string = "_failover!=automatic";
@@ -222,13 +218,9 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   if (unmet === undefined) return undefined;
   if (isPin(unmet)) return "is not one of its nodes";
   const hasImage = conditions.includes(IMAGES_CONDITION);
-  const knowsImages = unmetCondition([FORMAT_8_CONDITION], labels) === undefined;
-  if (hasImage && isMachineTerm(unmet) && !knowsImages) return TOO_OLD_FOR_IMAGES;
   if (unmet === IMAGES_CONDITION) return "cannot run images: cell doctor there says why";
   if (unmet === OPEN_FILES_CONDITION) {
-    return knowsImages
-      ? "cannot run open_files, which needs Linux 5.19 or later, and no container manager that intercepts system calls"
-      : tooOldFor("open_files");
+    return "cannot run open_files, which needs Linux 5.19 or later, and no container manager that intercepts system calls";
   }
   if (unmet === COPIES_CONDITION && labels[PLATFORM]?.startsWith("linux-") === false) {
     return `is ${labels[PLATFORM]}, and [cell.data] needs Linux`;

@@ -11,7 +11,7 @@ import { World } from "./testing/world.ts";
 const LIMIT_MS = 2 * MINUTE;
 const MARGIN_MS = 30 * SECOND;
 
-/** Two boards, of which one knows nothing of returns, a VPS, and a node that is too old for data. */
+/** Two boards, a VPS, and a node that cannot have data. */
 function homeStage(
   copies = 3,
   seed = 1,

@@ -43,7 +43,7 @@ class Node {
       nameOf: (id) => id,
       rttOf: () => undefined,
       async ask(id, question, bytes) {
-        if (question !== "compareDelayed") return undefined;
+        if (question !== "compareDelayed") throw new CellError("UNIMPLEMENTED", `no answer to ${question}`);
         node.comparisons++;
         return await new StoredEventQueries(nodes.get(id)!.hub).answer({ node: name } as PeerCaller, question, bytes);
       },

@@ -13,11 +13,8 @@ import {
   minorityWarning,
   NOT_REACHABLE,
   SECOND,
-  SPECIES_CONDITION,
   stageSuffix,
   sum,
-  unmetCondition,
-  unmetText,
 } from "../../base/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { attemptText } from "./attempt_codec.ts";
@@ -110,7 +107,6 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     notes: [
       ...notesOf(facts, plan, context),
       ...misfitNotesOf(plan),
-      ...tooOldNotesOf(plan, context),
       ...orphanNotesOf(plan, context),
     ],
   };
@@ -191,16 +187,6 @@ function misfitNotesOf({ dataNode, copies, size, authors }: Plan): string[] {
   const node = copies?.isMoving === false ? copies.candidates[0] : dataNode;
   const reason = node?.isLive ? unfitness(node, size.where, authors) : undefined;
   return reason === undefined ? [] : [`it stays with its files on ${node!.name}, which ${reason}`];
-}
-
-/**
- * Returns a note for each node that gets no replica because its version of Cell supports neither old species nor
- * canaries.
- */
-function tooOldNotesOf({ size: { where } }: Plan, { membership }: PlanContext): string[] {
-  return [...membership.values()]
-    .filter(({ spec, labels }) => spec !== undefined && unmetCondition(where, labels) === SPECIES_CONDITION)
-    .map(({ name, labels }) => `${name} gets no replica: it ${unmetText(where, labels)}`).sort();
 }
 
 function holderOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, context: PlanContext): KeptHolder {

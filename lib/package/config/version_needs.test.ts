@@ -67,7 +67,7 @@ test("a key that needs a version's format is among the settings of a manifest, w
   expect(unguarded.map(({ path }) => path)).toEqual(["cell.writable"]);
 });
 
-test.each([
+test.each<Partial<PackageManifest>>([
   { allow: ["*@*"] },
   { openImports: { "alice/exchange": `ed25519:${"a".repeat(64)}/exchange` } },
 ])("the open network needs the format of its version: %j", (fields) => {

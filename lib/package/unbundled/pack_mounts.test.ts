@@ -54,11 +54,9 @@ test("a package pins its image, and fits only the nodes that can run that", asyn
   const written = JSON.parse(readFileSync(join(path, MANIFEST_FILE), "utf8"));
   expect(written).toMatchObject({ format: 8, image: pinned, swap: "after", isSingle: true });
   const fitting = machineLabels("linux-arm64", []);
-  const { _format8, ...older } = fitting;
-  const nodes = [fitting, older, machineLabels("linux-x64", []), machineLabels("linux-arm64", [IMAGE_SUPPORT])];
+  const nodes = [fitting, machineLabels("linux-x64", []), machineLabels("linux-arm64", [IMAGE_SUPPORT])];
   expect(nodes.map((labels) => unmetText(conditionsOfPackage(manifest), labels))).toEqual([
     undefined,
-    "runs a cell that is too old for images",
     "is linux-x64, and the image is for linux-arm64",
     "cannot run images: cell doctor there says why",
   ]);
