@@ -2,7 +2,7 @@ import { nameList, onNode, SPECIES_PATTERN, UsageError } from "../../lib/base/mo
 import { removalWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { attribute, decommissionRole, removeFromNode, removeKept } from "../../lib/deploy/rollout/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
-import { connectToServiceAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
+import { connectToServiceAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { assertAppOptions, orApp } from "../options/app_options.ts";
@@ -119,7 +119,7 @@ async function remove(
   await sayingWhere(service, on, () => agent.remove(service, species));
   await attribute(printingContext(agent), { service });
   say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
-  if (species === undefined && (await whereaboutsOf(agent, service)).hasFilesHere) {
+  if (species === undefined && (await agent.whereabouts(service)).hasFilesHere) {
     say(`its files stay${on === undefined ? "" : `${onNode(on)},`} in data/${service}`);
   }
 }

@@ -2,7 +2,7 @@ import { CellError, nameList, plainName, UsageError } from "../../lib/base/mod.t
 import { type AppScope, assertOwn, enterApp } from "../../lib/deploy/app/mod.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { appFolderAround } from "../../lib/project/app/mod.ts";
-import { type AgentClient, connectFleet, nameOwners, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectFleet, nameOwners } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -81,7 +81,7 @@ async function receiversOf(agent: AgentClient, scope: AppScope): Promise<Receive
 }
 
 async function hasData(agent: AgentClient, { services }: AppScope): Promise<boolean> {
-  const places = await Promise.all(services.map(({ service }) => whereaboutsOf(agent, service)));
+  const places = await Promise.all(services.map(({ service }) => agent.whereabouts(service)));
   return places.some(({ filesOn, hasFilesHere }) => hasFilesHere || filesOn.length > 0) ||
     services.some(({ config }) => dataSettings(config)?.backup !== undefined);
 }

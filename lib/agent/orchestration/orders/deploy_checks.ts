@@ -45,7 +45,7 @@ export class DeployChecks implements DeployPort {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly fleet: Fleet,
-    private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver" | "inheritedConditions">,
+    private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver">,
     private readonly files: ServiceFiles,
   ) {
     cluster.answer({
@@ -124,11 +124,6 @@ export class DeployChecks implements DeployPort {
   }
 
   async conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]> {
-    const own = await this.#ownConditions(release, env);
-    return [...new Set([...own, ...await this.artifacts.inheritedConditions(release.service)])];
-  }
-
-  async #ownConditions(release: Omit<ReleaseArtifacts, "where">, env: KeepRequest["env"]): Promise<string[]> {
     const { service, package: sha256, settings: sealed } = release;
     const manifest = await this.#manifestOf(service, sha256);
     const conditions = conditionsOfPackage(manifest, env);

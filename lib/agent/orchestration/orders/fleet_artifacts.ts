@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import {
   abridged,
-  FORMAT_8_CONDITION,
   isPin,
   type Labels,
   lackedFeatureText,
@@ -160,17 +159,6 @@ export class FleetArtifacts implements ArtifactsPort {
     const ofFormat = release.where.filter((condition) => lackedFeatureText(condition) !== undefined);
     const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
     return { settings, warnings: [...warnings, ...shortageOf(service, spread, able)] };
-  }
-
-  /**
-   * The conditions that a service's next release inherits. Cell 0.2.0 would give a withheld key to the worker, so a
-   * service that is kept from such nodes stays so. Throws UNAVAILABLE.
-   */
-  async inheritedConditions(service: string): Promise<string[]> {
-    const current = this.options.current(service);
-    const isInherited = current?.where.includes(FORMAT_8_CONDITION) &&
-      await this.manager.settings.withholdsKey(current);
-    return isInherited ? [FORMAT_8_CONDITION] : [];
   }
 
   /** Seals the settings, and withholds the key of a backup that may have generated secrets. */

@@ -58,11 +58,9 @@ test("the key stays withheld when no remembered release has generated secrets", 
     return workerVariables("db", { ...code, marks: { sealed: before.settings! } }, sources);
   };
   expect(await variablesAfter(plain, "CELL_BACKUP_KEY", "key")).toEqual({ CELL_BACKUP_KEY: "key" });
-  expect(await artifacts.inheritedConditions("db")).toEqual([]);
   expect(await variablesAfter(generating, "OWN", "1")).toEqual({ OWN: "1" });
   expect(await variablesAfter(plain, "OWN", "2")).toEqual({ OWN: "2" });
   expect(await variablesAfter(plain, "CELL_BACKUP_KEY", "other")).toEqual({ OWN: "2" });
-  expect(await artifacts.inheritedConditions("db")).toEqual([FORMAT_8_CONDITION]);
   expect((await settings.secretsOf("db", before)).map(({ name }) => name)).toEqual(["CELL_BACKUP_KEY", "OWN"]);
 
   // The mark goes with the key, and then only the backup knows of its secrets.
