@@ -1,4 +1,4 @@
-import { CellError, GrowableBuffer } from "../../lib/base/mod.ts";
+import { CellError, GrowableBuffer, orThrow } from "../../lib/base/mod.ts";
 import { argumentsFromJson, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { compileCodec, type Method, type Schema } from "../../lib/schema/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../lib/rpc/routing/mod.ts";
@@ -87,11 +87,7 @@ export class Invocation {
     const read = (value: unknown, place: string): unknown => {
       const item = fromJson(value, type, this.schema.types, place);
       // The client encodes the item too, but its error would not name the input line.
-      try {
-        codec.encode(item, scratch);
-      } catch (error) {
-        throw error instanceof CellError ? atPlace(error, place) : error;
-      }
+      orThrow(() => codec.encode(item, scratch), (error) => error instanceof CellError ? atPlace(error, place) : error);
       scratch.reset();
       return item;
     };

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
+import { attempting } from "../../lib/base/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { CellError, toCellError } from "../../lib/base/mod.ts";
 import { CoordinateSnapshot } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { mapLines, mapSvg, nodeMapOf } from "./coordinate_plot.ts";
 import { say } from "../terminal/stderr.ts";
@@ -32,12 +32,6 @@ export async function showTopologyMap(agent: AgentClient, { isDrawn, svgFile, as
 }
 
 function writeSvg(file: string, svg: string): void {
-  try {
-    writeFileSync(file, svg);
-  } catch (error) {
-    throw new CellError("FAILED_PRECONDITION", `writing the map to ${file}: ${toCellError(error).message}`, {
-      cause: error,
-    });
-  }
+  attempting(`writing the map to ${file}`, "FAILED_PRECONDITION", () => writeFileSync(file, svg));
   say(`wrote the map to ${file}`);
 }

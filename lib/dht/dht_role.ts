@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CellError, MINUTE, Notifier, toCellError } from "../base/mod.ts";
+import { CellError, logFailure, MINUTE, Notifier } from "../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
@@ -43,13 +43,7 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
       roleStats: () => this.#stats(),
       log,
     });
-    const orWarn = (act: () => unknown): void => {
-      try {
-        act();
-      } catch (error) {
-        log(`warn: ${toCellError(error).message}`);
-      }
-    };
+    const orWarn = (act: () => unknown): void => logFailure(log, "warn", act);
     const save = () => orWarn(() => savedNodes = saveTable(files.tableFile, network, settings.isPublic, savedNodes));
     const adopt = () => orWarn(() => files.orphans().forEach((file) => dht.publications.adopt(file)));
     adopt();

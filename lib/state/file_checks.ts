@@ -1,6 +1,6 @@
 import { accessSync, constants, openSync, readSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError } from "../base/mod.ts";
+import { attempting, CellError } from "../base/mod.ts";
 import { effectiveUserId, ownedFile } from "../host/sys/mod.ts";
 import { notAState } from "./state_errors.ts";
 
@@ -39,11 +39,7 @@ export function checkFile(path: string): "present" | "missing" {
 }
 
 function statIfPresent(path: string): Stats | undefined {
-  try {
-    return statSync(path, { throwIfNoEntry: false });
-  } catch (error) {
-    throw new CellError("PERMISSION_DENIED", `opening ${path}: ${(error as Error).message}`, { cause: error });
-  }
+  return attempting(`opening ${path}`, "PERMISSION_DENIED", () => statSync(path, { throwIfNoEntry: false }));
 }
 
 function assertOwn(path: string, { uid }: Stats): void {

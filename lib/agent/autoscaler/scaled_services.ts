@@ -6,9 +6,8 @@ import type {
   Sampling,
   ScalingReport,
 } from "../../service/agent_api/mod.ts";
-import { logFailure } from "../process/mod.ts";
 import { Autoscaler, burstOf, type Decision, type Policy, TICK_MS } from "./core/mod.ts";
-import { type CellError, SECOND } from "../../base/mod.ts";
+import { type CellError, logFailure, SECOND } from "../../base/mod.ts";
 import { usageOf } from "../../service/inspect/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";

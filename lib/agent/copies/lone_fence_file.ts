@@ -1,7 +1,7 @@
 import { join } from "node:path";
+import { logFailure } from "../../base/mod.ts";
 import { home, readJson, writeJson } from "../../host/home/mod.ts";
 import type { LoneFences } from "../ownership/mod.ts";
-import { logFailure } from "../process/mod.ts";
 
 const FORMAT = 1;
 

@@ -1,8 +1,7 @@
 import { readRestoreRecord, writeRestoreRecord } from "../../backup/cluster/mod.ts";
-import { holdsWithin, MINUTE, MS, toCellError } from "../../base/mod.ts";
+import { holdsWithin, logFailure, MINUTE, MS, toCellError } from "../../base/mod.ts";
 import type { FleetWiring } from "../orchestration/mod.ts";
 import { usedServicesOf } from "../supervisor/mod.ts";
-import { logFailure } from "../process/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
 /** How long services wait for the databases that they use. A database may have a long log to replay. */

@@ -1,7 +1,7 @@
-import { CellError, stopBudget, toCellError } from "../../base/mod.ts";
+import { CellError, logFailure, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { notifySystemd, releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
-import { logFailure, longestDrainMs, raiseAgentPriority } from "../process/mod.ts";
+import { longestDrainMs, raiseAgentPriority } from "../process/mod.ts";
 import { mayAgentRest, restWhenIdle } from "../../host/rest/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";

@@ -4,9 +4,8 @@
  * The agent turns the watchdog on itself, and off before it executes a binary. With `WatchdogSec` in the unit, systemd
  * would kill an older binary, which never reports, once in each period. So the unit only sets `WATCHDOG_USEC`.
  */
-import { SECOND } from "../../base/mod.ts";
+import { logFailure, SECOND } from "../../base/mod.ts";
 import { notifySystemd } from "../../host/sys/mod.ts";
-import { logFailure } from "../process/mod.ts";
 
 /** The longest pause between two reports, so that a stall may last for nearly the whole period. */
 const REPORT_MS_MAX = 10 * SECOND;

@@ -29,7 +29,6 @@ export { listedDifference, missedListedFile, needsOwnFolder, overlapWarnings } f
 export { countProcesses, type HeldPort, heldPorts } from "./instance_listening_ports.ts";
 export { awaitDrain, findOrphans, killOrphans } from "./orphans.ts";
 export { reapInheritedChildren } from "./inherited_children.ts";
-export { logFailure } from "./log_failure.ts";
 export { ping, statsOf } from "./ping.ts";
 export { makeExpendable, ProcessManager } from "./process_manager.ts";
 export { isRunning, mayBeWorkerOf } from "./process_scan.ts";

@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DELAYED_START_VARIABLE } from "../../service/agent_api/mod.ts";
-import { orElse, succeeds } from "../../base/mod.ts";
+import { logFailure, orElse, succeeds } from "../../base/mod.ts";
 import {
   type Launch,
   lentShares,
@@ -19,7 +19,6 @@ import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
-import { logFailure } from "./log_failure.ts";
 import { routeVisitorsOf } from "./visitor_route.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { lentEnvironment, workerEnvironment } from "./worker_environment.ts";

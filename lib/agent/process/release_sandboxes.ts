@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
-import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, logFailure, SECOND, toCellError } from "../../base/mod.ts";
 import {
   assertSandboxed,
   bubblewrapConfiner,
@@ -62,7 +62,6 @@ import {
 import type { InstanceId } from "../core/mod.ts";
 import { cronWarnings } from "./cron_warnings.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
-import { logFailure } from "./log_failure.ts";
 import { ipcPartners, type RunningInstance } from "./running_sandboxes.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";

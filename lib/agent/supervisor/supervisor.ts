@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/agent_api/mod.ts";
-import { answerWithin, type CellError, SECOND } from "../../base/mod.ts";
+import { answerWithin, type CellError, logFailure, SECOND } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import { recordPrefix, recordStage } from "../../host/home/mod.ts";
 import { removeLogs } from "../../host/logs/mod.ts";
@@ -23,7 +23,7 @@ import { ListingConflicts } from "./listing_conflicts.ts";
 import { LostPortDetector } from "./lost_port_detector.ts";
 import { MachineStalls } from "./machine_stalls.ts";
 import { OomGuard } from "./oom_guard.ts";
-import { logFailure, ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
+import { ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
 import { RecentCrashes } from "./recent_crashes.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { ScaledServices } from "../autoscaler/mod.ts";

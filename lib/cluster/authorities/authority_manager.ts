@@ -1,5 +1,5 @@
 import type { Member } from "../../service/agent_api/mod.ts";
-import { toCellError } from "../../base/mod.ts";
+import { logFailure, toCellError } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import {
   type Authority,
@@ -183,11 +183,7 @@ export class AuthorityManager implements Disposable {
   #endTokens(): void {
     const { own, options: { tokens, log } } = this;
     if (own !== undefined && this.#authorityIds.includes(own.id)) return;
-    try {
-      tokens.revokeAll();
-    } catch (error) {
-      log(`error: revoking the tokens of a demoted authority: ${toCellError(error).message}`);
-    }
+    logFailure(log, "error: revoking the tokens of a demoted authority", () => tokens.revokeAll());
   }
 
   #logChanges(): void {

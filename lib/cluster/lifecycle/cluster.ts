@@ -7,7 +7,7 @@ import {
   olderNodesText,
   type TokenRequest,
 } from "../../service/agent_api/mod.ts";
-import { CellError, type Notifier, notStartedError, toCellError } from "../../base/mod.ts";
+import { CellError, logFailure, type Notifier, notStartedError, toCellError } from "../../base/mod.ts";
 import { seekKeyOf } from "../gossip/lan_discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../../host/home/mod.ts";
 import {
@@ -499,10 +499,10 @@ export class Cluster {
   }
 
   #tellOrLog(isOnline: boolean): void {
-    try {
-      this.options.tell(isOnline);
-    } catch (error) {
-      this.options.log(`error: telling this node's processes of its network: ${toCellError(error).message}`);
-    }
+    logFailure(
+      this.options.log,
+      "error: telling this node's processes of its network",
+      () => this.options.tell(isOnline),
+    );
   }
 }

@@ -1,5 +1,5 @@
 import { findMember } from "../../service/agent_api/mod.ts";
-import { CellError, MS, type Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, logFailure, MS, type Notifier, toCellError } from "../../base/mod.ts";
 import { NODE_PORT } from "../../host/home/mod.ts";
 import {
   type AdoptedIdentity,
@@ -276,11 +276,7 @@ export class Network implements CredentialsIssuer {
     }
     context.credentials?.[Symbol.dispose]();
     context.known.flush();
-    try {
-      file.flush();
-    } catch (error) {
-      log(`error: ${toCellError(error).message}`);
-    }
+    logFailure(log, "error", () => file.flush());
   }
 
   async #start(): Promise<void> {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, CellError, DeadlineTimer, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, attempting, CellError, DeadlineTimer, logFailure, SECOND } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { parseServiceEvents } from "../../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "../core/mod.ts";
@@ -238,11 +238,7 @@ export class EventHub implements HubParts {
   #advance(): void {
     this.#isAdvancing = false;
     if (this.#ending.signal.aborted) return;
-    try {
-      this.#core.advance();
-    } catch (error) {
-      this.options.log(`error: delivering events: ${toCellError(error).message}`);
-    }
+    logFailure(this.options.log, "error: delivering events", () => this.#core.advance());
     this.reporter.schedule();
     if (this.#core.nextDueMs < Infinity) this.#timer.setFor(this.#core.nextDueMs);
   }
@@ -261,9 +257,9 @@ export class EventHub implements HubParts {
 }
 
 function offeredEvents(service: string, text: string): LocalParty["events"] {
-  try {
-    return parseServiceEvents(JSON.parse(text));
-  } catch (error) {
-    throw new CellError("INVALID_ARGUMENT", `offering the events of ${service}: ${toCellError(error).message}`);
-  }
+  return attempting(
+    `offering the events of ${service}`,
+    "INVALID_ARGUMENT",
+    () => parseServiceEvents(JSON.parse(text)),
+  );
 }

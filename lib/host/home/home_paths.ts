@@ -1,7 +1,7 @@
 import { mkdirSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CellError, type Code, errorCode, orElse } from "../../base/mod.ts";
+import { CellError, type Code, errorCode, orElse, orThrow } from "../../base/mod.ts";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 import { assertDiskAnswers } from "./hung_disks.ts";
@@ -245,11 +245,7 @@ function ensure(path: string, forbiddenBits: number): void {
       `using ${path}: it is a link to ${target}, which is missing. Mount its disk, or remove the link.`,
     );
   }
-  try {
-    mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE });
-  } catch (error) {
-    throw unusable(path, "create", error);
-  }
+  orThrow(() => mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE }), (error) => unusable(path, "create", error));
   inspect(path, forbiddenBits);
 }
 
@@ -281,8 +277,8 @@ function inspect(path: string, forbiddenBits: number, homePath: string = home())
     }
     throw new CellError(
       "PERMISSION_DENIED",
-      `using ${path}: its mode ${octal(found.mode)} lets other users in, who could put something else in its place. ` +
-        `Expected ${octal(DIRECTORY_MODE)}: run chmod 700 ${path}`,
+      `using ${path}: its mode ${octal(found.mode & 0o777)} lets other users in, who could put something else in ` +
+        `its place. Expected ${octal(DIRECTORY_MODE)}: run chmod 700 ${path}`,
     );
   }
   return "fine";
@@ -339,9 +335,9 @@ function runAs(uid: number): string {
   return `Run ${sudoCommand(uid, home())}, or set CELL_HOME to a directory of your own.`;
 }
 
-/** The permission bits of a mode as `chmod` takes them, such as "0600". */
+/** Permission bits as `chmod` takes them, such as "0600". */
 export function octal(mode: number): string {
-  return `0${(mode & 0o777).toString(8)}`;
+  return `0${mode.toString(8)}`;
 }
 
 /** The node's settings: `node.toml`, in any letter case. */

@@ -1,3 +1,5 @@
+import { orThrow } from "../../base/mod.ts";
+
 /** Blanks of all widths that word processors and web pages put between words. */
 const WIDE_BLANKS = /[\u00a0\u2000-\u200b\u202f\u3000]/g;
 const CURLY_QUOTES = /[\u201c-\u201f]/g;
@@ -13,10 +15,6 @@ export function parseToml(text: string): object {
     return Bun.TOML.parse(text);
   } catch (error) {
     const copied = text.replace(/\r\n?/g, "\n").replace(FENCE, "").replace(WIDE_BLANKS, " ").replace(CURLY_QUOTES, '"');
-    try {
-      return Bun.TOML.parse(copied);
-    } catch {
-      throw error;
-    }
+    return orThrow(() => Bun.TOML.parse(copied), () => error);
   }
 }

@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { attempting } from "../../base/mod.ts";
 import { parseToml, type TomlTable, valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
@@ -99,9 +99,5 @@ function binariesIn(project: ProjectFolder, folder: string): Binary[] {
 function manifestOf(project: ProjectFolder, folder: string): TomlTable {
   const file = join(folder, "Cargo.toml");
   const text = project.text(file) ?? "";
-  try {
-    return parseToml(text) as TomlTable;
-  } catch (error) {
-    throw new CellError("INVALID_ARGUMENT", `reading ${file}: ${toCellError(error).message}`, { cause: error });
-  }
+  return attempting(`reading ${file}`, "INVALID_ARGUMENT", () => parseToml(text) as TomlTable);
 }

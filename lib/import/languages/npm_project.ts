@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { attempting } from "../../base/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
 import { valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
@@ -134,11 +134,7 @@ export class NpmProject {
 
 function readJson(project: ProjectFolder, path: string): Record<string, unknown> {
   const text = project.text(path)!;
-  try {
-    return Object(JSON.parse(text));
-  } catch (error) {
-    throw new CellError("INVALID_ARGUMENT", `reading ${path}: ${toCellError(error).message}`, { cause: error });
-  }
+  return attempting(`reading ${path}`, "INVALID_ARGUMENT", () => Object(JSON.parse(text)));
 }
 
 function stringsOf(table: unknown): Map<string, string> {

@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { attempting } from "../../base/mod.ts";
 import { isTable, parseToml, valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { BUILD_FOLDER, type Command, when } from "./recipe.ts";
@@ -101,11 +101,7 @@ export class PythonPackages {
 
   #valueIn(file: string, path: string): unknown {
     const text = this.project.text(file) ?? "";
-    try {
-      return valueAt({ ...parseToml(text) }, path.split("."));
-    } catch (error) {
-      throw new CellError("INVALID_ARGUMENT", `reading ${file}: ${toCellError(error).message}`, { cause: error });
-    }
+    return attempting(`reading ${file}`, "INVALID_ARGUMENT", () => valueAt({ ...parseToml(text) }, path.split(".")));
   }
 }
 

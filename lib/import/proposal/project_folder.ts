@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { CellError, COMMAND_SERVICE, decodeText, MIB, orElse, toCellError, tolerating } from "../../base/mod.ts";
+import { attempting, CellError, COMMAND_SERVICE, decodeText, MIB, orElse, tolerating } from "../../base/mod.ts";
 import { isServiceName, NUCLEUS, serviceNameOf } from "../../host/home/mod.ts";
 
 /** The size of the largest file that an import reads. */
@@ -55,11 +55,7 @@ export class ProjectFolder {
   }
 
   #bytes(path: string): Uint8Array {
-    try {
-      return readFileSync(resolve(this.path, path));
-    } catch (error) {
-      throw new CellError("INVALID_ARGUMENT", `reading ${path}: ${toCellError(error).message}`, { cause: error });
-    }
+    return attempting(`reading ${path}`, "INVALID_ARGUMENT", () => readFileSync(resolve(this.path, path)));
   }
 
   #stat(path: string): Stats | undefined {

@@ -51,7 +51,7 @@ function checked(path: string, found: Stats, bytesMax: number): Stats {
     throw refusedFile(
       path,
       "PERMISSION_DENIED",
-      `its mode ${octal(found.mode)} lets other users access this node's key. Expected ${
+      `its mode ${octal(found.mode & 0o777)} lets other users access this node's key. Expected ${
         octal(FILE_MODE)
       }: run chmod 600 ${path}. If ` +
         "somebody may have read it, let this node be revoked and join again.",

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from "node:crypto";
-import { CellError } from "../../base/mod.ts";
+import { attempting, CellError } from "../../base/mod.ts";
 import { type Certificate, readCertificate } from "./certificate_parser.ts";
 import { KeyUse } from "./certificate_extension_parser.ts";
 import { publicKeyInfo, verifyRaw } from "./key_pair.ts";
@@ -35,14 +35,11 @@ export function createTrust(authorityPem: string, isRevoked: (node: NodeId) => b
  * UNAUTHENTICATED if they do not match.
  */
 export function createPinnedTrust(authorityDer: Uint8Array, fingerprint: Uint8Array): Trust {
-  let authority: Certificate;
-  try {
-    authority = readAuthority(authorityDer);
-  } catch (error) {
-    throw new CellError("UNAUTHENTICATED", `checking the cluster's authority: ${(error as Error).message}`, {
-      cause: error,
-    });
-  }
+  const authority = attempting(
+    "checking the cluster's authority",
+    "UNAUTHENTICATED",
+    () => readAuthority(authorityDer),
+  );
   const found = fingerprintOf(authority.publicKey);
   if (found.length !== fingerprint.length || !timingSafeEqual(found, fingerprint)) {
     throw new CellError(

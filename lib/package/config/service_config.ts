@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { ruleFlaw, RULES, type ScalingRules } from "../../service/scaling_rules/mod.ts";
-import { CellError, decodeText, publicKeyIn, toCellError } from "../../base/mod.ts";
+import { CellError, decodeText, orThrow, publicKeyIn, toCellError } from "../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../host/home/mod.ts";
 import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../../host/sandbox/mod.ts";
 import {
@@ -159,11 +159,7 @@ function takeDependencies(reader: KeyReader): Record<string, DependencyConfig> {
     if (!isTable(reader.table(...keys.slice(0, -1))![name])) {
       throw reader.refused(keys, 'expected a table such as { authority = "ed25519:...", mirrors = ["URL"] }');
     }
-    try {
-      assertUserServiceName(name);
-    } catch (error) {
-      throw reader.refused(keys, toCellError(error).message);
-    }
+    orThrow(() => assertUserServiceName(name), (error) => reader.refused(keys, toCellError(error).message));
     const { service = name, ...author } = reader.take(CELL_KEYS.dependency, ...keys);
     dependencies.set(name, { ...author, service });
   };

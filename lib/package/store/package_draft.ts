@@ -14,7 +14,7 @@ import {
   writeSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { CellError, isDiskFull, orElse, succeeds, tolerating } from "../../base/mod.ts";
+import { CellError, isDiskFull, orElse, orThrow, succeeds, tolerating } from "../../base/mod.ts";
 import { packagesDirectory } from "../../host/home/mod.ts";
 import { MANIFEST_FILE, SCHEMA_FILE } from "../format/mod.ts";
 import { type DiskSteps, flush, flushFileSystem, inTurns, removal } from "./disk_steps.ts";
@@ -245,11 +245,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
   }
 
   #attempt<T>(act: () => T): T {
-    try {
-      return act();
-    } catch (error) {
-      throw unwritable(this.#packages, error);
-    }
+    return orThrow(act, (error) => unwritable(this.#packages, error));
   }
 }
 

@@ -1,4 +1,4 @@
-import { assertStageName, CellError, didYouMean, toCellError } from "../../base/mod.ts";
+import { assertStageName, CellError, didYouMean, orThrow, toCellError } from "../../base/mod.ts";
 import { isTable, type KeyReader, rowsOf } from "../../host/toml/mod.ts";
 import { CELL_KEYS, mergeOverrides } from "../../package/mod.ts";
 import { parseHosts } from "../../service/http_settings/mod.ts";
@@ -22,11 +22,7 @@ export function readStageTables(
   // Copy the tables, because the checks remove them from the reader's document.
   const stages = JSON.parse(JSON.stringify(reader.table("stage") ?? {})) as StageTables;
   for (const stage of Object.keys(stages)) {
-    try {
-      assertStagePattern(stage);
-    } catch (error) {
-      throw reader.refused(["stage", stage], toCellError(error).message);
-    }
+    orThrow(() => assertStagePattern(stage), (error) => reader.refused(["stage", stage], toCellError(error).message));
     for (const service of Object.keys(reader.table("stage", stage)!)) {
       const keys = ["stage", stage, service];
       if (!services.includes(service)) {

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CellError, MIB, toCellError } from "../../base/mod.ts";
+import { attempting, MIB } from "../../base/mod.ts";
 import { type GitFiles, isGitPath } from "../git/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
 
@@ -106,9 +106,5 @@ export function layOut({ files, executables }: PackageSource, folder: string): v
 }
 
 function damagedUnless<T>(read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw new CellError("DATA_LOSS", `the source is damaged: ${toCellError(error).message}`, { cause: error });
-  }
+  return attempting("the source is damaged", "DATA_LOSS", read);
 }

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, orThrow } from "../../base/mod.ts";
 
 /** A DATA_LOSS error for a history or a line that violates the format. */
 export class HistoryError extends CellError {
@@ -10,9 +10,5 @@ export class HistoryError extends CellError {
 
 /** Runs `read`, and adds the line's number to a `HistoryError` that it throws. */
 export function atLine<T>(line: number, read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw error instanceof HistoryError ? new HistoryError(error.fault, line) : error;
-  }
+  return orThrow(read, (error) => error instanceof HistoryError ? new HistoryError(error.fault, line) : error);
 }

@@ -1,4 +1,4 @@
-import { KIB } from "../../base/mod.ts";
+import { KIB, orThrow } from "../../base/mod.ts";
 import { HistoryError } from "./history_error.ts";
 import { parseRecord } from "./parse_record.ts";
 import { LINE_BYTES_MAX } from "./record_limits.ts";
@@ -39,11 +39,7 @@ export function parseLine(bytes: Uint8Array): HistoryLine {
 }
 
 function decoded(bytes: Uint8Array): string {
-  try {
-    return UTF8.decode(bytes);
-  } catch {
-    throw new HistoryError("it is not UTF-8");
-  }
+  return orThrow(() => UTF8.decode(bytes), () => new HistoryError("it is not UTF-8"));
 }
 
 /** Formats a line for the author's file, with its line feed. */

@@ -1,4 +1,4 @@
-import { jsonText, tolerating } from "../../base/mod.ts";
+import { jsonText, orThrow, tolerating } from "../../base/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
 import { HistoryError } from "./history_error.ts";
 import { DEPENDENCIES_MAX, KEYS_MAX, MIRRORS_MAX } from "./record_limits.ts";
@@ -45,11 +45,7 @@ export function parseVouch(value: unknown): Vouch | undefined {
 }
 
 function parsedJson(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    throw new HistoryError("it is not JSON");
-  }
+  return orThrow(() => JSON.parse(json), () => new HistoryError("it is not JSON"));
 }
 
 function body(fields: Fields): RecordBody {

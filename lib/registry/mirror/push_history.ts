@@ -1,4 +1,4 @@
-import { CellError, compareText } from "../../base/mod.ts";
+import { CellError, compareText, orThrow } from "../../base/mod.ts";
 import { askSources, type HistorySource, storedHistory, storeHistory } from "../authors/mod.ts";
 import type { History, PublicKey } from "../core/mod.ts";
 import { GitMirror, mirrorError, publicMirrorText } from "./git_mirror.ts";
@@ -55,11 +55,7 @@ export async function pushHistory(
   const responses = await askSources(authority, [...asked.map((name) => new GitMirror(name)), ...sources]);
   const known = await adoptValidParts(authority, responses);
   for (const response of responses.filter(({ source }) => source.kind === "mirror")) {
-    try {
-      damageOf(authority, response, known);
-    } catch (error) {
-      throw mirrorError(response.source.name, error);
-    }
+    orThrow(() => damageOf(authority, response, known), (error) => mirrorError(response.source.name, error));
   }
   if (names.length === 0) await storeHistory(change(storedHistory(authority)));
   const updated: UpdatedMirror[] = [];

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { attempting, CellError } from "../../base/mod.ts";
 import { parseSchema, positionsOf, type Schema } from "../../schema/mod.ts";
 import { type ClientMethod, clientMethod } from "./method_descriptor.ts";
 import { type Hello, noMethodError, PROTOCOL_VERSION, Reflection } from "../call_conventions/mod.ts";
@@ -165,11 +165,7 @@ function parseHello(answer: unknown): Hello {
 }
 
 function parseServerSchema(answer: unknown): Schema {
-  try {
-    return parseSchema(answer);
-  } catch (error) {
-    throw new CellError("INTERNAL", `the server's schema is not valid: ${(error as Error).message}`, { cause: error });
-  }
+  return attempting("the server's schema is not valid", "INTERNAL", () => parseSchema(answer));
 }
 
 function brokenAnswer(method: string, expected: string): CellError {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CellError, formatPublicKey, orElse, parsePublicKey, publicKeyIn } from "../../base/mod.ts";
+import { attempting, CellError, formatPublicKey, orElse, parsePublicKey, publicKeyIn } from "../../base/mod.ts";
 import { assertServiceName, home } from "../../host/home/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 
@@ -47,9 +47,5 @@ function keyOfNickname(nickname: string): string | undefined {
 function readJson(file: string): unknown {
   const path = join(home(), file);
   const text = textIfReadable(path);
-  try {
-    return text === undefined ? undefined : JSON.parse(text);
-  } catch (error) {
-    throw new CellError("FAILED_PRECONDITION", `reading ${path}: ${(error as Error).message}`, { cause: error });
-  }
+  return attempting(`reading ${path}`, "FAILED_PRECONDITION", () => text === undefined ? undefined : JSON.parse(text));
 }

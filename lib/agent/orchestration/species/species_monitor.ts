@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { MS, orElse } from "../../../base/mod.ts";
+import { logFailure, MS, orElse } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { canaryOf, type CodeRecord, type Fleet, type Plan, runningSpeciesOf } from "../../../fleet/mod.ts";
 import { formatInstanceId, home, NUCLEUS, runDirectory, socketFile } from "../../../host/home/mod.ts";
@@ -9,7 +9,7 @@ import { outsideCalls } from "../../../rpc/mod.ts";
 import type { KeptCanary, KeptSpecies } from "../../../rpc/routing/mod.ts";
 import { canaryLink, KEPT_SPECIES_SUFFIX } from "../../../service/mod.ts";
 import type { InstanceView } from "../../core/mod.ts";
-import { logFailure, statsOf } from "../../process/mod.ts";
+import { statsOf } from "../../process/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import type { StandInSockets } from "./stand_in_sockets.ts";
 import { type SpeciesCalls, SpeciesCallTable } from "./species_call_table.ts";

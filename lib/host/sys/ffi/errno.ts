@@ -1,4 +1,4 @@
-import { CellError, type Code, errorCode } from "../../../base/mod.ts";
+import { CellError, type Code, errorCode, orThrow } from "../../../base/mod.ts";
 import { libc } from "./libc.ts";
 
 /** Maps errno names to error codes. All others become INTERNAL. */
@@ -35,11 +35,7 @@ export function systemError(attempted: string, name: string): CellError {
 
 /** Runs a runtime function that makes a system call, and converts its error with `systemError`. */
 export function attempt<T>(attempted: string, systemCall: () => T): T {
-  try {
-    return systemCall();
-  } catch (error) {
-    throw systemError(attempted, errorCode(error) ?? String(error));
-  }
+  return orThrow(systemCall, (error) => systemError(attempted, errorCode(error) ?? String(error)));
 }
 
 /** Returns the errno name of an error from `systemError`. */

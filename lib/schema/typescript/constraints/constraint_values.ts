@@ -1,3 +1,4 @@
+import { orThrow } from "../../../base/mod.ts";
 import { PATTERN_LENGTH_MAX } from "../../types/mod.ts";
 import { compilePattern } from "../../regex/mod.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
@@ -36,11 +37,7 @@ export function patternOf(text: string): string {
   } catch (error) {
     throw new BadConstraint(`@pattern expects a regular expression (flag u): ${(error as Error).message}`);
   }
-  try {
-    compilePattern(text);
-  } catch (error) {
-    throw new BadConstraint(`@pattern: ${(error as Error).message}`);
-  }
+  orThrow(() => compilePattern(text), (error) => new BadConstraint(`@pattern: ${error.message}`));
   return text;
 }
 
