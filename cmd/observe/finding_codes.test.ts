@@ -93,3 +93,12 @@ test("plain cell health fails for no further code, because watchdogs reboot on i
     "agent-silent",
   ]);
 });
+
+test("plain cell health warns of a service's files under the scheduler's codes, and of none of its other findings", () => {
+  const findings = [{ code: "files-forked", subject: "vps", text: "forked" }, { code: "rolling-out", text: "rolls" }];
+  expect(nodeReport([], [{ ...fakeKept({}, findings), fileProblems: ["waits", "forked"] }])).toMatchObject({
+    healthy: true,
+    warnings: ["hello: waits", "hello: forked"],
+    findings: [{ code: "files-awaited" }, { code: "files-forked", subject: "vps" }],
+  });
+});

@@ -1,6 +1,7 @@
 import { CellError, nameList, sum } from "../../base/mod.ts";
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
+import { fileFindings, lineOf } from "../../service/findings/mod.ts";
 import {
   type AbsentNode,
   type Context,
@@ -95,11 +96,11 @@ function requireSuccess(
 ): KeptService {
   const { service } = answer;
   assertCurrent(answer, kept, before);
-  report(context, "service-note", service, kept.notes.map((note) => `${service}: ${note}`));
+  report(context, "kept-note", service, kept.notes.map((note) => `${service}: ${note}`));
   reportBundles(context, kept);
   report(context, "node-absent", service, absent.map(({ node, reason }) => `${node} ${reason}`));
   assertComplete(kept);
-  report(context, "file-problem", service, kept.fileProblems?.map((problem) => `${service}: ${problem}`) ?? []);
+  for (const finding of fileFindings(kept)) report(context, finding.code, service, lineOf(finding));
   return kept;
 }
 

@@ -143,7 +143,7 @@ export async function releaseInCluster(
   await warnOfFiles(context, service, before);
   const recorded = data && await findKept(agent, service);
   if (recorded) {
-    report(context, "too-few-nodes", service, fewNodesWarnings(recorded, (await agent.fleet()).nodes, data));
+    report(context, "copies-missing", service, fewNodesWarnings(recorded, (await agent.fleet()).nodes, data));
   }
   const kept = await settleRelease(context, answer, options, before).catch((error: unknown) => {
     if (data && answer.action === "created" && error instanceof RolloutError) error.message += firstDataAdvice(release);

@@ -96,7 +96,6 @@ export const DEPLOY_RULES = {
   "store-founding": note("Wait for the store, which decides who owns the data."),
   "store-fragile": warning("Give the store three members on three nodes."),
   "store-unavailable": warning("Repair the store: `cell consensus status` says how."),
-  "too-few-nodes": warning("Add a node, or lower `copies`."),
   "would-adopt": note("Check that the cluster should take the service over."),
   "would-swap": note("Deploy without `--dry-run` to replace the running release."),
 
@@ -108,11 +107,9 @@ export const DEPLOY_RULES = {
   "data-not-rewound": note("Restore the data from its backup if the older code cannot read it."),
   "awaits-bundle": note("Carry the change to the node with `cell bundle export`."),
   "detached": note("Follow the roll-out with `cell status --all`."),
-  "file-problem": warning("`cell health` has the code of the fault."),
   "left-after-failure": note("Repair the error, and deploy again."),
   "node-absent": note("Bring the node back, which then follows by itself."),
   "release-warning": warning("Check that the release does what you want."),
-  "service-note": note("Check that the result is what you want."),
   "species-still-called": warning("Run `cell rollback SERVICE` if the callers still need it."),
   "crashed": warning("Repair the error in `cell logs SERVICE`."),
 

@@ -38,6 +38,14 @@ export function keptFindings({ name, findings = [] }: Pick<KeptService, "name" |
   return findings.map((finding) => ({ ...finding, service: name }));
 }
 
+/** The findings about a service's files, which need a person's decision: they have forked, or their node is away. */
+export function fileFindings(kept: KeptService): KnownFinding[] {
+  return (kept.fileProblems ?? []).map((text) => {
+    const found = kept.findings?.find((one) => one.text === text);
+    return { ...found, code: found?.code === "files-forked" ? found.code : "files-awaited", service: kept.name, text };
+  });
+}
+
 /** The line of `cell health` for a finding. */
 export function lineOf(finding: Finding): string {
   const { service, text } = finding;

@@ -14,6 +14,7 @@
  */
 export {
   ANY_NODE,
+  fileFindings,
   healthOf,
   isInHealth,
   keptFindings,
