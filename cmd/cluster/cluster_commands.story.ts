@@ -454,7 +454,7 @@ test("what is done --on a node is asked of its agent and of no other, and says s
   expect(await cluster.cell(["health", "--on", "vps"])).toMatchObject({ exit: 0, stdout: "healthy\n" });
   expect((await cluster.cell(["stop", "hello", "--on", "vps"])).stderr).toEndWith("hello: stopped on vps\n");
   expect((await cluster.cell(["rm", "hello", "--on", "vps"])).stderr).toBe("hello: removed on vps\n");
-  for (const method of ["scale", "restart", "stop", "remove", "health"]) {
+  for (const method of ["scale", "restart", "stop", "remove", "findings"]) {
     expect(cluster.askedOf(method).map(({ node }) => node), method).toEqual(["vps"]);
   }
   // This very node is reached without a detour.

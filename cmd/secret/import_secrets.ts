@@ -2,7 +2,7 @@ import { CellError, nameList, plainName, UsageError } from "../../lib/base/mod.t
 import { type AppScope, assertOwn, enterApp } from "../../lib/deploy/app/mod.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { appFolderAround } from "../../lib/project/app/mod.ts";
-import { type AgentClient, connectFleet, nameOwners } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, nameOwners } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -44,7 +44,7 @@ export function importCommand(): AnyCommand {
       const { secretOf, outsideFiles } = readProjectSecrets(folder);
       const scope = enterApp(folder);
       if (options.on === undefined) await ensureAgent();
-      await using agent = await connectFleet(options.on);
+      await using agent = await connectToAgent({ node: options.on });
       const plan = planImport(await receiversOf(agent, scope), secretOf, {
         generatedSecrets: scope.names.generatedSecrets ?? [],
         isStage: scope.stage !== undefined,

@@ -1,5 +1,5 @@
 import type { SecretStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectFleet, findKept } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -78,7 +78,7 @@ function setCommand(): AnyCommand {
         throw new UsageError("give either the name of one secret, or --env-file FILE");
       }
       if (options.new && options.on === undefined) await ensureAgent();
-      await using agent = await connectFleet(options.on);
+      await using agent = await connectToAgent({ node: options.on });
       if (options.new) await assertOwnName(agent, service);
       const place = await placeOf(agent, service, options.on).catch((error: unknown) => {
         if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
@@ -110,7 +110,7 @@ function rmCommand(): AnyCommand {
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
     .action(async (service, name, options) => {
-      await using agent = await connectFleet(options.on);
+      await using agent = await connectToAgent({ node: options.on });
       const place = await placeOf(agent, service, options.on);
       // Removing a secret may be what repairs unreadable ones.
       const secrets = await askForAdvice(`the secrets of ${service}`, agent.secrets(service));
@@ -134,7 +134,7 @@ function lsCommand(): AnyCommand {
     .option("--json", "print [{ service, name, setAt, setBy, readers, exposedTo }]")
     .option("--on <node>", ON_NODE)
     .action(async (service, { json, on }) => {
-      await using agent = await connectFleet(on);
+      await using agent = await connectToAgent({ node: on });
       if (service !== undefined && await findKept(agent, service) === null) await placeOf(agent, service, on);
       const services = service === undefined ? await allServices(agent) : [service];
       const secrets: (SecretStatus & { service: string })[] = [];

@@ -6,7 +6,7 @@ import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } 
 import { publicPortsOf } from "../../../lib/package/mod.ts";
 import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectFleet } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import type { KnownFinding } from "../../../lib/service/findings/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { EXIT } from "../../command/exit_code.ts";
@@ -23,7 +23,7 @@ import { rollbackCommand } from "./advised_commands.ts";
 /** `cell deploy` of an application's folder. */
 export async function deployApp(program: Program, path: string, flags: DeployFlags): Promise<void> {
   const scope = enterApp(path);
-  await using agent = await connectFleet();
+  await using agent = await connectToAgent();
   // `--json` prints one object for the application, and none for its services.
   const context = deployContext(program, agent);
   await using planned = await plan(context, { scope }, flags);

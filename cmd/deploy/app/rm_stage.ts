@@ -1,6 +1,6 @@
 import { counted, nameList } from "../../../lib/base/mod.ts";
 import { askedApp, removeStage } from "../../../lib/deploy/app/mod.ts";
-import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";
 import { openStore } from "../../store/kv/open_store.ts";
@@ -15,7 +15,7 @@ export async function rmStage(
 ): Promise<readonly string[]> {
   let names: readonly string[] = [];
   const asked = askedApp(app);
-  await using agent = await connectFleet();
+  await using agent = await connectToAgent();
   const { services, events, keys, secrets, folders, others, isComplete } = await removeStage(
     printingContext(agent),
     stage,

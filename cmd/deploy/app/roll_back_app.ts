@@ -1,7 +1,7 @@
 import { counted, OutcomeError } from "../../../lib/base/mod.ts";
 import { executeRollback, planRollback, reverseSteps, scopedName } from "../../../lib/deploy/app/mod.ts";
 import { readAppName } from "../../../lib/project/app/mod.ts";
-import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../command/exit_code.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";
 import { confirm } from "../../terminal/confirm.ts";
@@ -15,7 +15,7 @@ export async function rollBackApp(
   { dryRun, yes, json }: { dryRun?: true; yes?: true; json?: true },
 ): Promise<void> {
   const app = scopedName(readAppName(path));
-  await using agent = await connectFleet();
+  await using agent = await connectToAgent();
   const context = printingContext(agent);
   await using planned = await planRollback(context, app, dryRun === true, (text) => confirm(text, yes));
   const { changed, removed } = planned;

@@ -1,6 +1,6 @@
-import type { KeptService, Whereabouts } from "../agent_api/mod.ts";
+import type { KeptService } from "../agent_api/mod.ts";
 import { answerWithin, CellError, didYouMean, MS } from "../../base/mod.ts";
-import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
+import type { AgentClient } from "./connect_to_agent.ts";
 
 /**
  * The timeout for listing the cluster-managed services when the list only improves a message. It is short, because a
@@ -41,14 +41,4 @@ export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
 /** Returns the names of the cluster-managed (kept) services, or none if the agent does not answer promptly. */
 export async function keptNames(agent: AgentClient): Promise<string[]> {
   return (await keptAtOnce(agent)).map(({ name }) => name);
-}
-
-/** Returns the other nodes on which a service is deployed or has files. */
-export function whereaboutsOf(agent: AgentClient, service: string): Promise<Whereabouts> {
-  return agent.whereabouts(service);
-}
-
-/** Connects to the agent of this node, or of `node`. */
-export function connectFleet(node?: string): Promise<AgentClient> {
-  return connectToAgent({ node });
 }
