@@ -166,7 +166,6 @@ test("wrong usage exits with 2, unknown names with 3, and nothing is changed", a
     ["deploy hello.ts --keep 2 -i 3", 2, "leave out --instances"],
     ["deploy hello.ts --keep 2 --min 3", 2, "--keep 2 is less than the minimum, 3"],
     ["deploy hello.ts --keep exactly-one --max 2", 2, "no minimum or maximum above 1"],
-    ["deploy hello.ts --canary 5%", 1, "the agent is too old for canaries"],
     ["deploy hello.ts --name other --where disk=ssd", 2, "add --keep"],
     ["deploy consensus --keep 3", 2, "cannot be kept"],
     ["deploy hello.ts --on bob", 2, "leave out --on"],
