@@ -52,7 +52,7 @@ export function command(program: Program): AnyCommand {
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
   addReleaseOptions(deploy, "deploy even if it breaks callers or replaces another service");
   addKeyOptions(deploy, CELL_KEYS.cluster)
-    .option("--leave-data", "let --where move the service away from its files in data/")
+    .option("--leave-data", "let the service start on nodes that lack its files in data/")
     .addOption(new Option("--replicas <count>").argParser(parseReplicas).hideHelp());
   for (const option of deploy.options.filter((one) => !APP_OPTIONS.includes(one.name()))) {
     option.helpGroup(PLACEMENT_OPTIONS.includes(option.name()) ? HEADINGS.placement : HEADINGS.release);

@@ -49,6 +49,14 @@ const CHANGES: readonly Change[] = [{
     "cell data names the files: close a mapped one before answering, or exclude it",
 }, {
   concerns: async (agent) =>
+    (await agent.fleet()).services.filter(({ holders, copies, waitsFor, keep }) =>
+      holders.length === 1 && holders[0]!.hasData && !copies && !waitsFor && keep !== "every-node"
+    ).map(({ name }) => name),
+  describe: (services) =>
+    `${services}: while the node with its files is down, a service waits, even with replace_after. Add [cell.data], ` +
+    "or list the files that may be lost in [cell] disposable",
+}, {
+  concerns: async (agent) =>
     (await agent.eventsStatus()).handlers.filter(({ dead }) => dead > 0).map(({ handler }) => handler),
   describe: (handlers) =>
     `${handlers}: dead letters stay until you retry or drop them, and fail cell health --all. See cell events dead`,

@@ -115,6 +115,8 @@ export interface DeployPort {
    * null. With `sha256`, the files that this package declares disposable do not count.
    */
   dataFile(service: string, node?: string, sha256?: string): Promise<string | null>;
+  /** Whether a service has data here. Unlike `dataFile`, it does not search a large folder again. */
+  hasData(service: string): Promise<boolean>;
   /** All services that are deployed here. */
   names(): string[];
 }

@@ -110,7 +110,7 @@ export class FleetService implements Omit<FleetApi, "releases" | "changeOn"> {
 
   async whereabouts(service: string): Promise<Whereabouts> {
     // Validate the name first, because it becomes part of a path.
-    const hasFilesHere = isRecordSubject(service) && await this.options.deploys.dataFile(service) !== null;
+    const hasFilesHere = isRecordSubject(service) && await this.options.deploys.hasData(service);
     const core = (await this.options.fleet.loaded())?.core;
     const isFree = core === undefined || isFreeName(service, core);
     const here = { hasFilesHere, ...isFree && this.options.canPin(service) && { canPin: true as const } };

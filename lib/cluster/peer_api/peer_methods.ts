@@ -290,7 +290,7 @@ export const PEER_METHODS = {
     params: [{ name: "service", type: name }, { name: "disposable", type: paths(64) }],
     result: paths(1),
     idempotent: true,
-    timeoutMs: 20 * SECOND,
+    timeoutMs: 1 * MINUTE,
   },
   /**
    * Takes, renews or releases the lease that locks an application for one command. Returns the name of the node through

@@ -88,10 +88,11 @@ test("a move sees a file that was written a moment ago", async () => {
   expect(existsSync(`${ann.home}/logs/hello@1.log`)).toBe(true);
   bob.write("home/data/hello/notes.txt", "new");
   const { exit, stderr } = await ann.cell(["move", "hello", "bob", "ann"]);
-  expect([exit, stderr]).toEqual([1, expect.stringContaining("it has files in data/")]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining('data/hello on bob, such as "notes.txt"')]);
 });
 
 test("the agent's older methods mean the cluster", async () => {
+  rmSync(`${bob.home}/data/hello/notes.txt`);
   await ann.call("nucleus", "scale", "hello", "2");
   await untilRunning(ann, ["ann:1", "bob:1"]);
   await bob.call("nucleus", "stop", "hello");

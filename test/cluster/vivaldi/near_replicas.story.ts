@@ -75,7 +75,7 @@ describe.skipIf(whyNoWan() !== undefined)("a kept service with near", () => {
     home.write("notes/cell.toml", '[cell.cluster]\nkeep = 1\nnear = "20ms"\n');
     expect(await home.cell(["deploy", "notes/notes.ts"])).toMatchObject({
       exit: 1,
-      stderr: expect.stringContaining(`it has files on ${home.name}`),
+      stderr: expect.stringContaining(`it has files in data/notes on ${home.name}`),
     });
   });
 });

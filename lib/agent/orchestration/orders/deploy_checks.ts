@@ -204,6 +204,10 @@ export class DeployChecks implements DeployPort {
     return sealed === undefined ? undefined : { settings: sealed, isMarked: kept !== undefined };
   }
 
+  async hasData(service: string): Promise<boolean> {
+    return this.files.hasData(service) ?? await this.files.find(service) !== null;
+  }
+
   async dataFile(service: string, node?: string, sha256?: string): Promise<string | null> {
     const disposable = sha256 === undefined ? [] : releaseSettings(packageManifest(sha256)).disposable;
     if (node === undefined) return await this.files.find(service, disposable);
