@@ -23,18 +23,18 @@ const OFF_ADVICE =
 export function command(program: Program): AnyCommand {
   return createCommand("drain", {
     description:
-      "Move all kept services and stored events off a node, without losing a call. The node stays a member, and takes " +
-      "no kept service until --undo, also after a reboot.",
+      "Move all services with placement and all stored events off a node, without losing a call. The node stays a " +
+      "member, and takes no replica until --undo, also after a reboot.",
     examples: [
       ["cell drain pi", "returns when pi may be switched off"],
       ["cell drain pi --undo", "pi takes its share again"],
     ],
     notes: "Exit code 1, and nothing moves, when a service has no other node to go to.\n" +
       "Exit code 1 also when no node takes its events, except with --leave-data.\n" +
-      "Services that were deployed on the node by hand stay there.",
+      "Roles and services without placement stay; `cell move` moves such a service.",
   })
     .argument("<node>", "its name or id")
-    .option("--undo", "let the node take kept services again")
+    .option("--undo", "let the node take replicas again")
     .option("--leave-data", "also move services with files in data/; the files stay behind")
     .option("-d, --detach", "do not wait until it is done")
     .option("--json", "print { node, isDrained, remaining, staying }")
@@ -48,7 +48,7 @@ export function command(program: Program): AnyCommand {
       if (undo) {
         await agent.undrain();
         if (json) await printJson({ node: name, isDrained: false, remaining: [], staying: [] });
-        return say(`${name} takes kept services again`);
+        return say(`${name} takes replicas again`);
       }
       const wasPublic = await askForAdvice(`whether ${name} is public`, agent.publicNode()) !== null;
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
@@ -57,7 +57,7 @@ export function command(program: Program): AnyCommand {
       warn([...neededCopyWarnings(copied, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)]);
       const problem = remaining.length > 0 ? await agent.handOverAfterDrain() : await handOverEvents(agent, name);
       if (problem && !leaveData) {
-        const advice = "Its kept services have moved, and its agent keeps trying to move the events. " +
+        const advice = "Its replicas have moved, and its agent keeps trying to move the events. " +
           "Drain it again later, or with --leave-data to go on without them";
         throw new CellError("FAILED_PRECONDITION", `draining ${name}: ${problem}.\n${advice}`);
       }
@@ -67,7 +67,7 @@ export function command(program: Program): AnyCommand {
       // services with replicated data. Its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (json) await printJson({ node: name, isDrained: remaining.length === 0, remaining, staying });
-      if (staying.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(staying)}`]);
+      if (staying.length > 0) warn([`without placement, and still on ${name}: ${nameList(staying)}`]);
       if (wasPublic && !byHand.includes("gateway")) {
         warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);
       }

@@ -77,7 +77,7 @@ export function command(): AnyCommand {
       );
       if (before.state === "left" && before.cluster === status.cluster && before.nodeId !== status.nodeId) {
         const earlier = shortNodeId(before.nodeId);
-        say(`this machine was node ${earlier}, and kept services wait for that node`);
+        say(`this machine was node ${earlier}, and the cluster's services wait for that node`);
         say(`unless another machine has a copy of its keys: cell members remove ${earlier}`);
       }
       say(style.dim("Try: cell members"));

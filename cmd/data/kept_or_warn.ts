@@ -19,7 +19,7 @@ export async function keptOrWarn(
     const fleet = await new Deadline(timeoutMs).within(agent.fleet(), "listing them");
     return fleet.services;
   } catch (error) {
-    onWarning(`the data of kept services was not checked: ${toCellError(error).message}`);
+    onWarning(`the data of the cluster's services was not checked: ${toCellError(error).message}`);
     return [];
   }
 }

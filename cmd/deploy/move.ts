@@ -14,7 +14,7 @@ type Node = Pick<Member, "id" | "name">;
 /** `cell move` */
 export function command(program: Program): AnyCommand {
   return createCommand("move", {
-    description: "Move the replicas of a kept service from one node to another, with its settings and secrets. " +
+    description: "Move the instances of a service from one node to another, with its settings and secrets. " +
       "The old instances end when the new ones answer. An exactly-one service, or one with data, pauses.",
     examples: [
       ["cell move hello pi vps", "from pi to vps"],
@@ -23,7 +23,7 @@ export function command(program: Program): AnyCommand {
     notes: "Files in data/ travel only with [cell.data]. Otherwise the service uses those\n" +
       "that the target has, if any. To empty a whole node: `cell drain`.",
   })
-    .argument("<service>", "a kept service", parseDeployedName)
+    .argument("<service>", "a deployed service", parseDeployedName)
     .argument("<from>", "the node that runs it: its name or id")
     .argument("<to>", "the node that shall run it")
     .option("--leave-data", "move although it has files in data/; they stay behind")

@@ -46,7 +46,7 @@ function headline(report: ScalingReport, style: Style): string {
       : `${near}: ${boundsText(report)}`,
     fixed: `fixed by cell scale. To scale by load again: cell scale ${service} --auto`,
     manual: isScaling(report.rules)
-      ? "as kept: every-node and exactly-one ignore targets"
+      ? "fixed: every-node and exactly-one ignore targets"
       : 'as deployed or scaled. To scale by load: cpu_target = "70%" below [cell.biology] in cell.toml',
   }[mode];
   return `${style.bold(service)}: wanted ${wanted}, ${how}`;

@@ -16,7 +16,7 @@ const AGENT_MS_MAX = 2 * SECOND;
 export function fleetChecks(roles: readonly string[]): Check[] {
   return [
     { name: "presets", run: () => withFleet(({ nodes }) => examinePresets(nodes)) },
-    { name: "kept services", run: () => withFleet(examineKept) },
+    { name: "placement", run: () => withFleet(examineKept) },
     { name: "same code", run: () => withFleet((fleet, agent) => examineCode(fleet, agent, roles)) },
   ];
 }

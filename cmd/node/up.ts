@@ -58,6 +58,6 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
 async function sayWhatComes(): Promise<void> {
   await using agent = await connectToAgent();
   const kept = await keptNames(agent);
-  if (kept.length > 0) say(`the cluster keeps ${nameList(kept)}; this node starts its share: cell status --all`);
+  if (kept.length > 0) say(`the cluster has ${nameList(kept)}; this node starts its share: cell status --all`);
   else say(stderrStyle().dim("Try: cell deploy hello.ts --instances 3"));
 }

@@ -30,7 +30,7 @@ export function command({ roles }: Program): AnyCommand {
       "Do not use --all in a watchdog: a reboot here does not repair another node.\n" +
       "cell help guide findings says what to do about each code.",
   })
-    .option("-a, --all", "of every node and every kept service")
+    .option("-a, --all", "of every node and every service")
     .option("--on <node>", "ask another node of the cluster: its name or id")
     .option("--json", "print one object")
     .action(async ({ all, on, json }) => {

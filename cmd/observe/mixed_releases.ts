@@ -40,4 +40,4 @@ export function mixedText({ service, current, behind }: MixedRelease): string {
 }
 
 /** The advice for a service that runs different code on different nodes. */
-export const MIXED_ADVICE = "deploy it again; with --keep, nodes that return catch up by themselves";
+export const MIXED_ADVICE = "deploy it again, with --on for each node that is behind";

@@ -36,7 +36,7 @@ export function command(): AnyCommand {
     description: "Show the agent of this home and the services that are deployed.",
     examples: [
       ["cell status", "the node, then its services"],
-      ["cell status --all", "the services that the cluster keeps"],
+      ["cell status --all", "the services of the whole cluster"],
       ["cell status --json", "one object with all of it"],
       [`cell status --json | jq -r '.services[].name'`, "only the names"],
     ],
@@ -45,7 +45,7 @@ export function command(): AnyCommand {
       "waiting one on none yet. A release in parentheses has not proved healthy yet.\n" +
       "Exit code 3 when no agent runs. For the instances: `cell ps`.",
   })
-    .option("-a, --all", "the cluster's kept services, their species, and its nodes")
+    .option("-a, --all", "the cluster's services, their species, and its nodes")
     .option("--on <node>", "the agent of another node of the cluster: its name or id")
     .option("--json", "print one object")
     .action(async ({ all, on, json }) => {
@@ -63,7 +63,7 @@ export function command(): AnyCommand {
       ]);
       if (status.services.length > 0) return;
       const kept = (await keptNames(agent)).filter(isListed);
-      if (kept.length > 0) say(`nothing is deployed here; the cluster keeps ${nameList(kept)}: cell status --all`);
+      if (kept.length > 0) say(`nothing is deployed here; the cluster has ${nameList(kept)}: cell status --all`);
       else say("nothing is deployed; `cell deploy FILE` deploys a service");
     });
 }
@@ -80,7 +80,7 @@ async function showFleet(agent: AgentClient, json: true | undefined): Promise<vo
     ...portLines(ports),
     ...backup ? ["", ...backupLines(backup)] : [],
   ]);
-  if (fleet.services.length === 0) say("no service is kept; `cell deploy FILE --keep 2` keeps one");
+  if (fleet.services.length === 0) say("the cluster has no service; `cell deploy FILE` deploys one");
 }
 
 async function listedPorts(agent: AgentClient): Promise<PortRoute[]> {

@@ -21,5 +21,5 @@ export async function assertNotDeployed(service: string): Promise<void> {
 async function deploymentOf(agent: AgentClient, service: string): Promise<string | undefined> {
   const { deployedOn } = await agent.whereabouts(service);
   if (deployedOn.length > 0) return `deployed on ${nameList(deployedOn)}`;
-  return await findKept(agent, service) === null ? undefined : "kept by the cluster";
+  return await findKept(agent, service) === null ? undefined : "deployed in the cluster";
 }

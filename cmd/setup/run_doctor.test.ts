@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import type { HostShell } from "./host_shell.ts";
 import { runDoctor } from "./run_doctor.ts";
 
-const STARTING = "warn  kept services     not as asked for: consensus";
+const STARTING = "warn  placement         not as asked for: consensus";
 
 function hostPrinting(...outputs: string[]): Pick<HostShell, "runAsRoot"> {
   return { runAsRoot: () => Promise.resolve(`0\n${outputs.shift()}`) };

@@ -6,7 +6,7 @@ import { AGENT_BINARY } from "../remote/setup_layout.ts";
 /** How often to try `cell doctor`. On a slow board, checks time out while the new agent starts its services. */
 const DOCTOR_ATTEMPTS = 3;
 /** The checks that warn while a new member receives the cluster's records and starts its share of the services. */
-const SETTLING_CHECKS = ["services", "kept services"];
+const SETTLING_CHECKS = ["services", "placement"];
 const SETTLE_MS_MAX = 20 * SECOND;
 const SETTLE_POLL_MS = 1 * SECOND;
 

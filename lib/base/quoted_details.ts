@@ -12,7 +12,8 @@ const OUTAGE_LEADS: readonly RegExp[] = [
   /publishing \S+(?=: the node agent, which stores events)/,
   /there is no store yet(?=: cell deploy)/,
   /\b([\w-]{1,64}) is stopped(?=(?: on node \S+)?: cell restart )/,
-  /\b([\w-]{1,64}) is kept as exactly-one, and no instance runs/,
+  // A node of 0.4.0 writes "kept as".
+  /\b([\w-]{1,64}) is (?:kept as )?exactly-one, and no instance runs/,
   /no service named ([\w-]+) is (?:running|deployed) here\./,
   /the (nucleus) is (?:not running here|going down)/,
   /calling ([\w-]+)\.[\w$]+: no (?:answer|instance) within [\d.]+ ?[a-z]+/,

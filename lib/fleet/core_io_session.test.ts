@@ -36,6 +36,6 @@ test("a tick that keeps failing is logged once, and is repeated after pauses unt
     log: (line) => log.push(line),
   });
   await until(() => hasPassed, "a tick to pass").finally(() => session.stop());
-  expect(log).toEqual(["error: reconciling the kept services: no names"]);
+  expect(log).toEqual(["error: reconciling the services: no names"]);
   expect(attemptsAtMs[2]! - attemptsAtMs[0]!).toBeGreaterThan(TICK_RETRY_MS);
 });

@@ -131,7 +131,7 @@ export class FleetSession {
     if (file === undefined || file.cluster === node.clusterId) return { stored: file?.entries ?? [], former: [] };
     if (authority === undefined) {
       this.options.onDropped();
-      log("the records of the previous cluster are dropped: its kept services go on here as if deployed by hand");
+      log("the records of the previous cluster are dropped: its services go on as this node's own");
       return { stored: [], former: [] };
     }
     const stored: StoredEntry[] = [];
@@ -183,7 +183,7 @@ export class FleetSession {
       this.options.onTick();
     } catch (error) {
       const { message } = toCellError(error);
-      if (message !== this.#lastFailure) this.options.log(`error: reconciling the kept services: ${message}`);
+      if (message !== this.#lastFailure) this.options.log(`error: reconciling the services: ${message}`);
       this.#lastFailure = message;
       return this.#timer.setFor(Math.max(this.core.nextAtMs, performance.now() + TICK_RETRY_MS));
     }

@@ -44,12 +44,12 @@ export function assertMayFollowCallers(
   const why = hasCopies || isOnePerNode
     ? "it has data, which a further replica would lack"
     : typeof keep !== "number"
-    ? `it is kept as ${keep}, which fixes its replicas`
+    ? `it is ${keep}, which fixes its replicas`
     : isNew && files !== undefined
     ? `a further replica would lack its data: ${files}`
     : undefined;
   if (why === undefined) return;
-  const message = `keeping ${service} near its callers: ${why}. Remove near from [cell.cluster] in cell.toml`;
+  const message = `placing ${service} near its callers: ${why}. Remove near from [cell.cluster] in cell.toml`;
   throw notStartedError("FAILED_PRECONDITION", message);
 }
 

@@ -355,7 +355,7 @@ export class DesiredStateEditor {
         ? "[cell.data] allows one instance"
         : "cell deploy FILE --keep COUNT ends the exactly-one guarantee";
       const advice = `cell stop ${service} ends it; ${other}`;
-      throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is kept as exactly-one. ${advice}`);
+      throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is exactly-one. ${advice}`);
     });
   }
 
@@ -434,7 +434,7 @@ export class DesiredStateEditor {
   free(service: string, change: ScalingChange, check: RuleCheck): Promise<void> {
     return this.resize(service, (before) => {
       if (typeof before.keep === "number") return withinBounds(service, withFreeNumber(before, change, check), false);
-      throw new CellError("FAILED_PRECONDITION", `scaling ${service} by its load: it is kept as ${before.keep}`);
+      throw new CellError("FAILED_PRECONDITION", `scaling ${service} by its load: it is ${before.keep}`);
     });
   }
 

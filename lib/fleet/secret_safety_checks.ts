@@ -59,7 +59,7 @@ export function inheritedSettings(
   if (where !== undefined) return sealed.settings;
   throw notStartedError(
     "FAILED_PRECONDITION",
-    `keeping ${service}: a node that is not among this node's managers has replaced its records. Say again which nodes ` +
+    `deploying ${service}: a node that is not among this node's managers has replaced its records. Say again which nodes ` +
       "may read its variables and secrets: --where LABEL=VALUE, or --where any",
   );
 }

@@ -74,7 +74,7 @@ function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefin
   if (replicas === 1 || (replicas === 0 && keep !== undefined)) return "exactly-one";
   throw invalid(
     service,
-    `it is kept as exactly-one, and cannot have ${replicas} instances. --keep ${replicas} ends the exactly-one guarantee`,
+    `it is exactly-one, and cannot have ${replicas} instances. --keep ${replicas} ends the exactly-one guarantee`,
   );
 }
 
@@ -103,5 +103,5 @@ export function assertReplicas(service: string, count: number, minimum: number):
 }
 
 function invalid(service: string, why: string): CellError {
-  return notStartedError("INVALID_ARGUMENT", `keeping ${service}: ${why}`);
+  return notStartedError("INVALID_ARGUMENT", `placing ${service}: ${why}`);
 }

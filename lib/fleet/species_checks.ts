@@ -37,7 +37,7 @@ export function assertMayOverlap(
     if (hasCopies) {
       throw refusal(what, "a service with [cell.data] has one instance, so two releases cannot run");
     }
-    if (keep === "exactly-one") throw refusal(what, "a service that is kept as exactly-one cannot run two releases");
+    if (keep === "exactly-one") throw refusal(what, "an exactly-one service cannot run two releases");
     if (isOnePerNode) throw refusal(what, ONE_PER_NODE_TEXT);
   }
 }
@@ -55,7 +55,7 @@ export function assertParallel(service: string, species: string, proved: readonl
   }
   if (running.length <= OLD_SPECIES_MAX) return;
   const advice = `End one first: cell rm ${service} --species ${running.at(-1)!.species}`;
-  throw refusal(what, `it has ${running.length} species, and the cluster keeps no more of one service. ${advice}`);
+  throw refusal(what, `it has ${running.length} species, which is the most for one service. ${advice}`);
 }
 
 /** Throws FAILED_PRECONDITION unless the newest release can run beside a canary of `species`, to be compared with it. */
@@ -85,8 +85,8 @@ export function assertPlainTakeover({ service, parallel, canary }: KeepRequest):
   if (!parallel && canary === undefined) return;
   const option = parallel ? "--parallel" : "--canary";
   throw refusal(
-    `keeping ${service} with ${option}`,
-    "it is deployed by hand. Keep the code that runs first, with --keep",
+    `deploying ${service} with ${option}`,
+    "it is still a node's own. First deploy the code that runs, without that option",
   );
 }
 

@@ -82,6 +82,6 @@ function killGroup(): void {
 function noLease(service: string): CellError {
   return new CellError(
     "FAILED_PRECONDITION",
-    `starting ${service}: it is kept as exactly-one, and this node has no lease`,
+    `starting ${service}: it is exactly-one, and this node has no lease`,
   );
 }

@@ -85,7 +85,7 @@ These forms work too. The guides use the ones in the second column.
 | - | - | - |
 | \`cell swap NAME FILE\` | \`cell deploy FILE --name NAME\` | refuses a name that is not deployed |
 | \`cell deploy FILE --spread BY --replicas N\` | \`cell deploy FILE --keep N\` | places the replicas once; see below |
-| \`--env PASSWORD=VALUE\` | \`cell secret set\` | stored in clear, unless the service is kept; a rollback brings it back |
+| \`--env PASSWORD=VALUE\` | \`cell secret set\` | shown by commands; a rollback brings it back |
 
 ### \`--spread\` without \`--keep\`
 

@@ -250,7 +250,7 @@ async function deployedCandidates(): Promise<Candidate[]> {
 
 async function keptCandidates(): Promise<Candidate[]> {
   const services = (await ask((agent) => agent.fleet()))?.services ?? [];
-  return services.map(({ name, up, wanted }) => ({ value: name, about: `kept, ${up} of ${wanted} up` }));
+  return services.map(({ name, up, wanted }) => ({ value: name, about: `${up} of ${wanted} up` }));
 }
 
 async function stageCandidates(): Promise<Candidate[]> {

@@ -38,7 +38,7 @@ import { SERVICES_MAX } from "./agent_service.ts";
 export interface RegistryInstallServiceOptions {
   readonly local: LocalServices;
   readonly cluster: Cluster;
-  /** Whether the cluster keeps a service of this name. */
+  /** Whether the cluster has a service of this name. */
   isKept(service: string): Promise<boolean>;
 }
 
@@ -105,7 +105,7 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     const codes: Code[] = [];
     for (const request of requests) {
       this.#assertFree(request);
-      if (await isKept(request.name)) throw taken(request, "the cluster keeps a service of this name");
+      if (await isKept(request.name)) throw taken(request, "the cluster has a service of this name");
       codes.push(await installedCode(request));
     }
     const names = new Set([...local.supervisor.deployed.all(), ...requests].map(({ name }) => name));

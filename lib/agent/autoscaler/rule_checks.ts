@@ -35,10 +35,10 @@ export function assertRulesFit(rules: ScalingRules, subject: RuleSubject): void 
   if (error !== undefined) throw error;
 }
 
-/** Throws INVALID_ARGUMENT if a service that the cluster does not keep has `near`. */
+/** Throws INVALID_ARGUMENT if a node's own service has `near`. */
 export function assertNotNear(service: string, { nearMs }: ScalingRules): void {
   if (nearMs === undefined) return;
-  const message = `deploying ${service}: near is for a service that the cluster keeps. Write keep = 1 beside it`;
+  const message = `deploying ${service}: near is for a service with placement. Write keep = 1 beside it`;
   throw notStartedError("INVALID_ARGUMENT", message);
 }
 

@@ -50,7 +50,7 @@ export class LoneNode {
     // Ending an exemption without a lease would stop the service.
     const unleased = services.find((service) => leases.leaseState(service) === "none");
     if (unleased !== undefined) {
-      return `${unleased} is kept as exactly-one, so it needs a lease before there is a second node, and the store ` +
+      return `${unleased} is exactly-one, so it needs a lease before there is a second node, and the store ` +
         "has granted none yet. See cell consensus members on its node, and try again";
     }
     if (!this.#joins.has(join)) {
@@ -58,7 +58,7 @@ export class LoneNode {
       this.review();
     }
     const unbound = services.find((service) => leases.leaseState(service) !== "enforced");
-    return unbound && `${unbound} is kept as exactly-one, and its instance has not accepted a lease. ` +
+    return unbound && `${unbound} is exactly-one, and its instance has not accepted a lease. ` +
         `Try again, or first run on its node: cell restart ${unbound}`;
   }
 }

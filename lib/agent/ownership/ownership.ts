@@ -155,7 +155,7 @@ export class Ownership implements FleetLeases {
   /** Throws NOT_FOUND unless the records let this node have a copy of a service's data. */
   assertCopied(service: string): void {
     if (this.#mode(service) === "copied") return;
-    throw new CellError("NOT_FOUND", `the cluster keeps no service ${service} with [cell.data] in its cell.toml`);
+    throw new CellError("NOT_FOUND", `the cluster has no service ${service} with [cell.data] in its cell.toml`);
   }
 
   /**

@@ -130,7 +130,7 @@ test("every-node reaches a node that joins later, but no unfit one", () => {
     { node: "dan", reason: "does not meet disk!=hdd" },
   ]);
   expect(() => world.nodes[0]!.keep("other", "v1", { where: ["disk=ssd"] })).toThrow(
-    "keeping other: no node fits:\n  ann does not meet disk=ssd\n  bob does not have ann",
+    "placing other: no node fits:\n  ann does not meet disk=ssd\n  bob does not have ann",
   );
 });
 

@@ -72,7 +72,7 @@ test("keeping a name takes over deployments by hand, also on a node that returns
   ann.keep("hello", "v1");
   world.settle();
   expect(world.running("hello")).toEqual(["bob v1"]);
-  expect(bob.status("hello").notes).toEqual(["taken over from a deployment by hand on ann, bob"]);
+  expect(bob.status("hello").notes).toEqual(["taken over from a node's own service on ann, bob"]);
   cid.start();
   world.settle();
   expect(world.running("hello")).toEqual(["bob v1"]);

@@ -124,8 +124,8 @@ export class ServiceChanges {
     if (plan !== undefined) return plan;
     const others = this.core.keptNames();
     const why = others.includes(service)
-      ? `${service} was last changed on a node that is not among this node's managers. Change it there, or take it back with cell deploy FILE --keep COUNT.`
-      : `the cluster keeps no service named ${service}.${didYouMean(service, others)}`;
+      ? `${service} was last changed on a node that is not among this node's managers. Change it there, or take it back with cell deploy FILE.`
+      : `the cluster has no service named ${service}.${didYouMean(service, others)}`;
     throw notStartedError("NOT_FOUND", why);
   }
 
@@ -165,7 +165,7 @@ export class ServiceChanges {
   assertPlaceable(service: string, sizing: Sizing): void {
     const { context, self } = this.core;
     if (this.current(service) === undefined && this.core.keptNames().length >= KEPT_SERVICES_MAX) {
-      throw new CellError("RESOURCE_EXHAUSTED", `keeping ${service}: the cluster keeps ${KEPT_SERVICES_MAX} already`);
+      throw new CellError("RESOURCE_EXHAUSTED", `deploying ${service}: the cluster has ${KEPT_SERVICES_MAX} services already`);
     }
     this.#assertObeyed(service);
     if (isPinned(sizing)) return this.#assertPinsFit(service, sizing);
@@ -177,7 +177,7 @@ export class ServiceChanges {
     const wanted = { size: nextSize(undefined, sizing, this.newId()), authors: [self] };
     if (bundleNodesOf(wanted, context).length > 0) return;
     const unfit = unfitOf(wanted, context);
-    if (unfit.length === context.membership.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
+    if (unfit.length === context.membership.size) throw unfitError(`placing ${service}: no node fits`, unfit);
   }
 
   /**
@@ -188,7 +188,7 @@ export class ServiceChanges {
   assertDataStays(service: string, sizing: Sizing, files: FoundFiles = new Map()): void {
     const plan = this.current(service);
     if (plan !== undefined && isWaitingForFiles(plan) && !isSingle(sizing) && sizing.keep !== plan.size.keep) {
-      throw refusal(`keeping more than one replica of ${service}: ${waitText(plan, this.core.context)}`);
+      throw refusal(`placing more than one replica of ${service}: ${waitText(plan, this.core.context)}`);
     }
     if (plan?.copies !== undefined && !sizing.hasCopies) assertOwnerStays(plan);
     if (isPinned(sizing)) return this.#assertPinsHaveData(service, sizing, files);
@@ -200,7 +200,7 @@ export class ServiceChanges {
       ? `--where takes it off ${names.sort().join(", ")}`
       : left.map((node) => `${node.name} ${unfitness(node, sizing.where, [this.core.self])}`).sort().join(", ");
     const data = dataText(service, left[0]!, files.get(left[0]!.id));
-    throw refusal(`keeping ${service}: ${why}: ${data}. ${leaveDataText(this.core, [service], left)}`);
+    throw refusal(`placing ${service}: ${why}: ${data}. ${leaveDataText(this.core, [service], left)}`);
   }
 
   /**
@@ -226,7 +226,7 @@ export class ServiceChanges {
   assertOnePerNode(service: string, sizing: Sizing): void {
     const { keep, where, isOnePerNode, policy } = sizing;
     if (!isOnePerNode) return;
-    if (policy.length > 0) throw refusal(`keeping ${service} with a target for its load: ${ONE_PER_NODE_TEXT}`);
+    if (policy.length > 0) throw refusal(`placing ${service} with a target for its load: ${ONE_PER_NODE_TEXT}`);
     if (pinnedShares(sizing, this.core).some(({ replicas }) => replicas > 1)) {
       throw refusal(`running several instances of ${service} on one node: ${ONE_PER_NODE_TEXT}`);
     }
@@ -236,7 +236,7 @@ export class ServiceChanges {
     const { membership, self } = this.core;
     const count = [...membership.values()].filter((node) => unfitness(node, where, [self]) === undefined).length;
     if (typeof keep !== "number" || keep <= Math.max(count, 1)) return;
-    throw refusal(`keeping ${keep} replicas of ${service} on ${counted(count, "node")}: ${ONE_PER_NODE_TEXT}`);
+    throw refusal(`placing ${keep} replicas of ${service} on ${counted(count, "node")}: ${ONE_PER_NODE_TEXT}`);
   }
 
   /**
@@ -441,7 +441,7 @@ export class ServiceChanges {
     const empty = others.find(({ id }) => !reports.has(id) || !hasFolder(reports.get(id)!));
     if (empty === undefined && (sizing.keep !== "every-node" || others.length > 0)) return;
     const why = `${empty?.name ?? "a node that joins"} would start without its data, so callers would see two sets`;
-    throw refusal(`keeping ${service} on several nodes: ${why}: ${dataText(service, home, files.get(home.id))}`);
+    throw refusal(`placing ${service} on several nodes: ${why}: ${dataText(service, home, files.get(home.id))}`);
   }
 
   /** Throws if a node of a pinned service cannot run it. A change that keeps the conditions needs no check. */

@@ -335,7 +335,7 @@ function notesOf(
   const unused = all.filter(({ status }) => !status.isHeld && status.hasData && !status.isByHand && release !== null)
     .filter(({ status }) => plan.copies === undefined || status.copy === undefined)
     .filter(({ node }) => !plan.shares.has(node.id) && !forked.includes(node)).map(({ node }) => node.name);
-  const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
+  const byHandText = release === null ? "still a node's own service" : "taken over from a node's own service";
   // Assume that a user deleted the files if their node is live and reports none. Files on a removed node are still
   // reported.
   const isDeletedOn = (name: string): boolean =>

@@ -94,7 +94,7 @@ export class SettingsRepair {
     records.publish(records.draft(service, next, 0, true));
     this.options.log(
       `${service}: this node was interrupted as its data's owner, so ${successor.name} recovers the data. ` +
-        "The service is now kept as exactly-one",
+        "The service is now exactly-one",
     );
   }
 

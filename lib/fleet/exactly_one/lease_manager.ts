@@ -57,7 +57,7 @@ export class LeaseManager {
       const error = toCellError(thrown);
       if (error.code !== "NOT_FOUND" && isSilence(error)) return;
       throw withReason(
-        new CellError("FAILED_PRECONDITION", `keeping exactly one instance of ${service}: ${this.#reasonOf(error)}`),
+        new CellError("FAILED_PRECONDITION", `running exactly one instance of ${service}: ${this.#reasonOf(error)}`),
         isSilence(error) ? { kind: "no-store" } : undefined,
       );
     }

@@ -26,6 +26,7 @@ test.each([
   "no majority: 1 of 3 members answers. Start attic",
   "calling notes.count: no instance within 30s. attic is silent",
   "notes is stopped on node attic: cell restart notes",
+  "notes is exactly-one, and no instance runs: attic is starting",
   "notes is kept as exactly-one, and no instance runs: attic is starting",
   "notes: exited with code 1\nThe last lines of notes@1:\n  attic",
 ])("a visitor does not read the details that an application has copied from %j", (message) => {

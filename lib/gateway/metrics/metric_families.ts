@@ -42,7 +42,7 @@ export function findingFamily(findings: readonly Finding[]): Family {
   return {
     name: "cell_findings",
     type: "gauge",
-    help: "Current findings of this node and of the kept services.",
+    help: "Current findings of this node and of the cluster's services.",
     samples: [...Map.groupBy(findings, ({ code, service = "" }) => `${code} ${service}`).values()].map((same) => {
       const { code, service = "" } = same[0]!;
       return { labels: { code, severity: ruleOf(same[0]!).severity, service }, value: same.length };
@@ -148,12 +148,12 @@ function clusterFamilies({ kept, cluster: { self, members, hasAgent } }: MetricS
   return [{
     name: "cell_kept_replicas_wanted",
     type: "gauge",
-    help: "Replicas that the whole cluster shall keep. Every node tells it.",
+    help: "Replicas that the whole cluster shall run. Every node tells it.",
     samples: kept.map(({ name, wanted, isStopped }) => ({ labels: { service: name }, value: isStopped ? 0 : wanted })),
   }, {
     name: "cell_kept_replicas_up",
     type: "gauge",
-    help: "Replicas of a kept service that answer in the whole cluster. Every node tells it.",
+    help: "Replicas of a service that answer in the whole cluster. Every node tells it.",
     samples: kept.map(({ name, up }) => ({ labels: { service: name }, value: up })),
   }, {
     name: "cell_nodes",

@@ -196,7 +196,7 @@ export const CELL_KEYS = {
       unset: "with a scaling target: 10, or `min_replicas` if that is greater",
       option: "deploy --max <count>",
       flag: { help: "the maximum of instances" },
-      doc: "The maximum number of instances: in the cluster for a kept service, else on each node.",
+      doc: "The maximum number of instances, on all nodes together.",
     }),
     idleMs: cellKey("cell.biology.idle_after", "0.1.0", IDLE_TIME, {
       unset: '`"5m"`',
@@ -500,8 +500,8 @@ export const CELL_KEYS = {
   cluster: {
     keep: cellKey("cell.cluster.keep", "0.1.0", KEEP, {
       option: "deploy --keep <count|mode>",
-      flag: { help: "the cluster keeps this many running; or every-node, exactly-one" },
-      doc: "How many replicas the cluster keeps running.",
+      flag: { help: "run this many on any nodes; or every-node, exactly-one" },
+      doc: "How many replicas run, on nodes that the cluster chooses.",
     }),
     spread: cellKey("cell.cluster.spread", "0.1.0", oneOf(["region", "zone", "node"]), {
       unset: '`"node"`',

@@ -25,9 +25,9 @@ export async function requireKept(agent: AgentClient, service: string): Promise<
   const { absence, deployedOn } = await agent.whereabouts(service);
   const advice = running.includes(service) || absence !== null || deployedOn.length > 0 ||
       status.services.some(({ name }) => name === service)
-    ? ` It was deployed by hand; cell deploy FILE --name ${service} --keep COUNT hands it to the cluster.`
-    : didYouMean(service, services.map(({ name }) => name)) || " cell status --all lists those that it keeps.";
-  throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
+    ? ` It is a node's own, as a role or an installed package is. See cell help guide placement.`
+    : didYouMean(service, services.map(({ name }) => name)) || " cell status --all lists its services.";
+  throw new CellError("NOT_FOUND", `the cluster has no service named ${service}.${advice}`);
 }
 
 /**

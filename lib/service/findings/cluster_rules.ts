@@ -119,8 +119,8 @@ export const CLUSTER_RULES = {
     severity: "note",
     fails: "cluster",
     namesService: true,
-    meaning: "A service that was deployed by hand has an older release on some nodes.",
-    advice: "Deploy it again. With `--keep`, nodes catch up by themselves.",
+    meaning: "A role, or another service that is each node's own, has an older release on some nodes.",
+    advice: "Deploy it again, with `--on` for each node that is behind.",
   },
   "agent-silent": {
     severity: "problem",

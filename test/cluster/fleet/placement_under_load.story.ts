@@ -59,8 +59,8 @@ test(
   async () => {
     const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
     expect(stderr).toContain("hello is kept: release 1, 2 of 2 up");
-    expect(stderr).toContain("hello: taken over from a deployment by hand on bob");
-    await untilKept(ann, ({ notes }) => notes.includes("taken over from a deployment by hand on bob, cid"), "both");
+    expect(stderr).toContain("hello: taken over from a node's own service on bob");
+    await untilKept(ann, ({ notes }) => notes.includes("taken over from a node's own service on bob, cid"), "both");
     await untilRunning(cid, ["ann:1", "bob:1"]);
     expect(await cid.call("hello", "greet")).toBe("one!");
   },

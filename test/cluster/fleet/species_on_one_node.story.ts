@@ -21,7 +21,7 @@ test("old species stay through an undo, a stop and a rollback, and what cannot b
 
   await ann.deploy("hello", OLD);
   await until(
-    async () => (await refusal(NEW, "--keep", "1", "--parallel", "--dry-run")).includes("by hand"),
+    async () => (await refusal(NEW, "--keep", "1", "--parallel", "--dry-run")).includes("a node's own"),
     "a refusal",
   );
   await ann.deploy("hello", OLD, ["--keep", "1", "--observe", "0"]);

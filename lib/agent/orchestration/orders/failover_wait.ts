@@ -84,7 +84,7 @@ export class FailoverWait {
         performance.now() - this.#createdAtMs > MAJORITY_MS_MAX;
       if (haveAllFailed || isCutOff || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
         const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
-        throw notStartedError("FAILED_PRECONDITION", `${service} is kept as exactly-one, and no instance runs: ${why}`);
+        throw notStartedError("FAILED_PRECONDITION", `${service} is exactly-one, and no instance runs: ${why}`);
       }
       return false;
     }, { changed: fleet.stepped, intervalMs: POLL_MS });

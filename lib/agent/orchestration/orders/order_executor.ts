@@ -419,7 +419,7 @@ export class OrderExecutor implements SupervisorPort {
           }
           undoTakeover(store, stored);
         });
-        log(`${service}: the cluster has no release of it: its deployment by hand goes on`);
+        log(`${service}: the cluster has no release of it: it goes on as this node's own`);
       } else if (stored !== undefined) {
         store.remove(service);
         log(

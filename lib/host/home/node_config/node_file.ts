@@ -51,7 +51,7 @@ ${place("zone", zone)}
 # With 2, its instances get twice the calls of those on other nodes; 0 lets them stand by. No restart is needed.
 # weight = 1
 
-# For services that the cluster keeps (cell help guide kept-services). A capacity of 0 takes none; the default is min(cores, GiB).
+# For services with placement (cell help guide placement). A capacity of 0 takes none; the default is min(cores, GiB).
 # labels = { disk = "ssd" }
 # capacity = 2
 

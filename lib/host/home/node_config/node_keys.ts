@@ -98,11 +98,11 @@ export const NODE_KEYS = {
     labels: key("node.labels", LABELS, {
       default: {},
       doc:
-        `Labels for \`where\` of kept services: up to ${LABELS_MAX}, of ${LABELS_BYTES_MAX} characters together, in any letter case.`,
+        `Labels for a service's \`where\`: up to ${LABELS_MAX}, of ${LABELS_BYTES_MAX} characters together, in any letter case.`,
     }),
     capacity: key("node.capacity", between(0, 10_000, "a number from 0 to 10000"), {
       unset: "min(cores, GiB), not rounded",
-      doc: "The node's relative share of kept replicas. It is a weight, not a limit. With 0 the node gets no replica.",
+      doc: "The node's relative share of the replicas that the cluster places. It is a weight, not a limit. With 0 the node gets no replica.",
     }),
   },
   network: {
