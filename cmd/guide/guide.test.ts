@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { Machine } from "../../test/harness/mod.ts";
-import { guidePages } from "./pages.ts";
+import { guidePages, topicOf } from "./pages.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 const TOPICS = guidePages().map(({ topic }) => topic);
@@ -24,6 +24,11 @@ test("the binary lists every page for users under a topic of its own", async () 
   const listed = new Set(stdout.match(/(?<=^ {2})\S+/gm));
   expect([...listed].sort()).toEqual(["changelog", ...pages.map((path) => basename(path, ".md"))].sort());
   expect((await machine.cell(["help", "guide", "--help"])).stdout).toBe(stdout);
+});
+
+test("the topic kept-services leads to the page on placement", () => {
+  expect(topicOf("kept-services")).toBe("placement");
+  expect(TOPICS).toContain("placement");
 });
 
 test("a folder's name lists its pages", async () => {

@@ -13,7 +13,9 @@ export interface GuidePage {
 
 /** The topic that a word or a path names: "docs/operating/HTTPS.md#renewal" names "https". */
 export function topicOf(name: string): string {
-  return basename(name.toLowerCase().replace(/#.*/, ""), ".md").replace(/[ ._]/g, "-");
+  const topic = basename(name.toLowerCase().replace(/#.*/, ""), ".md").replace(/[ ._]/g, "-");
+  // The manual and the node.toml of 0.4.0 name this topic.
+  return topic === "kept-services" ? "placement" : topic;
 }
 
 /** All pages for users. */

@@ -70,8 +70,7 @@ export function leaseMsIn(conditions: readonly string[]): number {
 }
 
 /** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */
-export const COPIES_TEXT: string =
-  "a service with [cell.data] has one instance, and runs as exactly-one";
+export const COPIES_TEXT: string = "a service with [cell.data] has one instance, and runs as exactly-one";
 
 /** The message that explains why a service is limited to one instance per node, and how to lift the limit. */
 export const ONE_PER_NODE_TEXT: string =

@@ -84,18 +84,16 @@ These forms work too. The guides use the ones in the second column.
 | form | usual form | difference |
 | - | - | - |
 | \`cell swap NAME FILE\` | \`cell deploy FILE --name NAME\` | refuses a name that is not deployed |
-| \`cell deploy FILE --spread BY --replicas N\` | \`cell deploy FILE --keep N\` | places the replicas once; see below |
-| \`--env PASSWORD=VALUE\` | \`cell secret set\` | shown by commands; a rollback brings it back |
+| \`cell deploy FILE --spread BY --replicas N\` | \`cell deploy FILE --keep N\` | none, with \`--spread BY\`; a role is placed once, see below |
+| \`--env PASSWORD=VALUE\` | \`cell secret set\` | not hidden like a secret; a rollback brings it back |
 
-### \`--spread\` without \`--keep\`
+### \`--spread\` of a role
 
 **Placement.** The deploy assigns replicas round-robin to the live regions (or zones, or nodes), larger ones first. It
 does the same for the zones of a region and the nodes of a zone, and divides \`--min\` and \`--max\` in the same way. The
 same nodes always get the same shares, so a repeated deploy changes nothing.
 
-**Variables and secrets** belong to each node. A node that gets its first replica has only the variables of this deploy,
-and a warning names the missing ones. Set secrets, and roll back, on each node with \`--on\`. Dependencies from the
-registry are installed as with \`--keep\`.
+**Variables and secrets** of a role belong to each node. Set secrets, and roll back, on each node with \`--on\`.
 
 **Lost nodes.** Each node keeps its own replicas running, and nothing moves by itself. When a node dies, callers use the
 other nodes until it is back. Deploy again to spread the replicas over the remaining nodes.

@@ -32,7 +32,7 @@ export const KEY_PAGES: { readonly [path: string]: Page } = {
         "has the same keys for this service's own calls of NAME, and wins over what NAME says.",
       "cell.capsid":
         "The [sandbox](../operating/sandbox.md) and its [limits](../operating/resources.md). Without this table, a service sees only its own files.",
-      "cell.cluster": "Where the service runs: [placement.md](../cluster/kept-services.md).",
+      "cell.cluster": "Where the service runs: [placement.md](../cluster/placement.md).",
       "cell.dependencies.NAME":
         "A [service of the registry](../cluster/registry-install.md#dependencies) that the code " +
         "imports as NAME. A table `[cell.NAME]` with an `authority` means the same, under any name but `env`.",

@@ -39,7 +39,7 @@ test("a first deploy whose worker keeps crashing is undone", async () => {
   ann.write("shop/web/cell.toml", `[cell.http]\nhosts = ["shop.test"]\n${ON_BOB}`);
   writeJobs("sleep 2; echo no queue; exit 1");
   const { exit, stdout, stderr } = await ann.cell(["deploy", "./shop", "--json"]);
-  expect(stderr).toContain("jobs is kept: release 1, and keeps crashing");
+  expect(stderr).toContain("jobs has release 1 on bob, and keeps crashing");
   expect(stderr).toMatch(
     /warning: jobs keeps crashing, \d times since the deploy began\. jobs@1 on bob: .*\n(.*\n)* {2}no queue/,
   );

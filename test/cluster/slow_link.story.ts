@@ -61,7 +61,7 @@ describe.skipIf(whyNoWan() !== undefined)("two nodes with a round trip of 20 s",
       ann.deploy("probe", "export const v = (): number => 1;", ["--keep", "every-node"]),
       ann.ok(["health", "--on", "bob"]),
     ]);
-    expect(deployed.stderr).toContain("2 of 2 up");
+    expect(deployed.stderr).toContain("2 instances up");
     expect(deployed.stderr).not.toContain("warning");
     expect((await bob.status()).services.map(({ name }) => name)).toContain("probe");
     await exchangeEvents("before");

@@ -5,7 +5,7 @@ import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { parseNodeFile } from "../../lib/host/home/node_config/node_file.ts";
 import { parseServiceConfig } from "../../lib/package/config/service_config.ts";
 
-const GUIDE = readFileSync(join(import.meta.dir, "../../docs/cluster/kept-services.md"), "utf8");
+const GUIDE = readFileSync(join(import.meta.dir, "../../docs/cluster/placement.md"), "utf8");
 const [CELL_TOML = "", NODE_TOML = ""] = [...GUIDE.matchAll(/```toml\n([\s\S]*?)```/g)].map(([, text]) => text);
 
 test("the files that the guide shows mean what it says", () => {

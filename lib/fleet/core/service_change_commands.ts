@@ -165,7 +165,10 @@ export class ServiceChanges {
   assertPlaceable(service: string, sizing: Sizing): void {
     const { context, self } = this.core;
     if (this.current(service) === undefined && this.core.keptNames().length >= KEPT_SERVICES_MAX) {
-      throw new CellError("RESOURCE_EXHAUSTED", `deploying ${service}: the cluster has ${KEPT_SERVICES_MAX} services already`);
+      throw new CellError(
+        "RESOURCE_EXHAUSTED",
+        `deploying ${service}: the cluster has ${KEPT_SERVICES_MAX} services already`,
+      );
     }
     this.#assertObeyed(service);
     if (isPinned(sizing)) return this.#assertPinsFit(service, sizing);

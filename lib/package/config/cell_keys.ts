@@ -231,7 +231,7 @@ export const CELL_KEYS = {
       example: '["tmp/", "*.log"]',
       insteadOfUpgrade: "remove `disposable` from cell.toml",
       doc:
-        "Files in the service's folder that may be lost, written as in `.gitignore`. They are no [data](../cluster/kept-services.md#files): they tie the service to no node, and are neither copied nor backed up.",
+        "Files in the service's folder that may be lost, written as in `.gitignore`. They are no [data](../cluster/placement.md#files): they tie the service to no node, and are neither copied nor backed up.",
     }),
   },
   // The package's manifest also stores the groups `program`, `http` and `image`: see `programSettings`.
@@ -528,7 +528,7 @@ export const CELL_KEYS = {
       option: "deploy --replace-after <duration>",
       flag: { help: "how long to wait for a missing node (default: 30s), or never" },
       doc:
-        "How long the cluster waits before it replaces the replicas of a missing node. A service whose only data is on that node waits for its [files](../cluster/kept-services.md#files).",
+        "How long the cluster waits before it replaces the replicas of a missing node. A service whose only data is on that node waits for its [files](../cluster/placement.md#files).",
     }),
   },
   dependency: {

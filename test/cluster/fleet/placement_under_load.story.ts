@@ -58,7 +58,7 @@ test(
   "cell.toml keeps a service, which takes over what was deployed by hand",
   async () => {
     const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
-    expect(stderr).toContain("hello is kept: release 1, 2 of 2 up");
+    expect(stderr).toContain("hello is deployed on ann and bob: release 1, 2 instances up");
     expect(stderr).toContain("hello: taken over from a node's own service on bob");
     await untilKept(ann, ({ notes }) => notes.includes("taken over from a node's own service on bob, cid"), "both");
     await untilRunning(cid, ["ann:1", "bob:1"]);

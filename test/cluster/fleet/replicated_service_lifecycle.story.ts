@@ -35,7 +35,7 @@ describe("on the home stage, or else on loopback", () => {
 
   test("deploy --keep 2 returns when two nodes answer", async () => {
     const { stderr } = await ann.ok(["deploy", "hello.ts", "--keep", "2", "--replace-after", "2s"]);
-    expect(stderr.split("\n")).toContain("hello is kept: release 1, 2 of 2 up");
+    expect(stderr).toMatch(/^hello is deployed on \w+ and \w+: release 1, 2 instances up, species /m);
     const chosen = chosenNodes(await untilKept(ann, ({ up }) => up === 2, "two replicas"));
     expect(chosen).toHaveLength(2);
     expect((await ann.ok(["status", "--all"])).stdout)
@@ -58,7 +58,7 @@ describe("on the home stage, or else on loopback", () => {
   test("a node that slept through a roll-out comes back with the new release, and never starts the old one", async () => {
     const [writer] = survivors as [ClusterNode];
     const { stderr } = await writer.ok(["deploy", "v2.ts", "--name", "hello", "--keep", "every-node"]);
-    expect(stderr).toContain("hello is kept: release 2, 2 of 2 up");
+    expect(stderr).toMatch(/^hello is deployed on .*: release 2, 2 instances up/m);
     expect(stderr).toContain(`${lost.name} is off; it catches up when it is back`);
     await lost.up();
     await until(async () => {
@@ -123,12 +123,12 @@ if (performance.now() - startMs > 7000) throw new Error("the database has timed 
     const pids = async () => (await cid.json<{ pid: number }[]>(["ps", "--all", "--json"])).map(({ pid }) => pid);
     await untilKept(bob, ({ up }) => up === 3, "three replicas");
     const before = await pids();
-    expect((await bob.ok(["restart", "hello"])).stderr).toContain("hello: restarted, 3 of 3 up");
+    expect((await bob.ok(["restart", "hello"])).stderr).toContain("hello: restarted, 3 instances up");
     expect((await pids()).filter((pid) => !before.includes(pid))).toHaveLength(3);
-    expect((await bob.ok(["stop", "hello"])).stderr).toContain("hello: stopped on all nodes");
+    expect((await bob.ok(["stop", "hello"])).stderr).toContain("hello: stopped\n");
     expect(await pids()).toEqual([]);
-    expect((await ann.ok(["restart", "hello"])).stderr).toContain("3 of 3 up");
-    expect((await cid.ok(["rm", "hello"])).stderr).toContain("hello: removed from all nodes");
+    expect((await ann.ok(["restart", "hello"])).stderr).toContain("3 instances up");
+    expect((await cid.ok(["rm", "hello"])).stderr).toContain("hello: removed\n");
     expect(await pids()).toEqual([]);
     expect(await cid.json(["status", "--all", "--json"])).toMatchObject({ services: [] });
   });

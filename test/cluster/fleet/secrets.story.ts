@@ -45,7 +45,7 @@ test("a secret that is set before the first deploy is there at the first start, 
 test("a node that cannot read the settings changes one secret", async () => {
   await untilKept(cid, ({ release, isRollingOut }) => release === 1 && !isRollingOut, "the first release");
   const { stderr } = await cid.ok(["secret", "set", "hello", "PASSWORD"], { stdin: SECOND });
-  expect(stderr).toContain("hello: PASSWORD is set; release 2, 1 of 1 up");
+  expect(stderr).toContain("hello: PASSWORD is set; release 2, 1 instance up");
   expect(await bob.call<string>("hello", "greet")).toBe(`${SECOND} ${MODE}`);
   expect(await secretsAt(cid)).toMatchObject([{ name: "PASSWORD", setBy: "cid", readers: ["bob"], exposedTo: [] }]);
 });

@@ -102,7 +102,8 @@ export const NODE_KEYS = {
     }),
     capacity: key("node.capacity", between(0, 10_000, "a number from 0 to 10000"), {
       unset: "min(cores, GiB), not rounded",
-      doc: "The node's relative share of the replicas that the cluster places. It is a weight, not a limit. With 0 the node gets no replica.",
+      doc:
+        "The node's relative share of the replicas that the cluster places. It is a weight, not a limit. With 0 the node gets no replica.",
     }),
   },
   network: {
