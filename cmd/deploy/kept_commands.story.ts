@@ -136,7 +136,9 @@ test("an undone release names the size and place that are not as before", async 
 });
 
 test("status --all and health --all tell of a missing node, and of dropped records", async () => {
-  Object.assign(hello, { up: 2, problems: ["cid is missing, replaced in 12 s"] });
+  const text = "cid is missing, replaced in 12 s";
+  const findings = [{ code: "replica-missing", severity: "warning", fails: "cluster", subject: "cid", text }];
+  Object.assign(hello, { up: 2, problems: [text], findings });
   Object.assign(hello.holders[2]!, { state: "missing", up: 0 });
   expect((await cluster.cell(["status", "--all"])).stdout).toBe(`SERVICE  KEEP  UP  RELEASE  NODES     NOTE
 hello    3     2   7        ann, bob  cid is missing, replaced in 12 s
@@ -154,6 +156,7 @@ this node has dropped records: 2 forged
     healthy: false,
     problems: ["hello: cid is missing, replaced in 12 s"],
     warnings: ["this node has dropped records: 2 forged"],
+    findings: [expect.objectContaining(findings[0]!), expect.objectContaining({ code: "records-refused" })],
   });
 });
 
