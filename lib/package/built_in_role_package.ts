@@ -22,15 +22,14 @@ export interface RoleSource {
 
 /**
  * Stores a package that only names a role, so that roles are deployed, sent to other nodes, backed up and restored like
- * any service. An older Cell without roles runs the package's stub code, which fails each call with an explanation.
- * Throws like `buildPackage`.
+ * any service. Throws like `buildPackage`.
  */
 export function packRole({ role, schema, swap, env }: RoleSource): BuiltPackage {
   const { name: service, species, methods } = schema;
   assertUserServiceName(service);
   const names = Object.keys(methods);
   const texts = {
-    [CODE_FILE]: substituteCode(role, names),
+    [CODE_FILE]: "// The code of a role is in the binary.\n",
     [SCHEMA_FILE]: `${JSON.stringify(schema)}\n`,
     [ROLE_FILE]: `${role}\n`,
   };
@@ -52,18 +51,4 @@ export function packRole({ role, schema, swap, env }: RoleSource): BuiltPackage 
 /** Returns the role that a stored package runs. Undefined for a user's service or a missing package. */
 export function roleOf(sha256: string): string | undefined {
   return tolerating(["ENOENT"], () => readFileSync(join(packagePath(sha256), ROLE_FILE), "utf8").trim());
-}
-
-function substituteCode(role: string, methods: readonly string[]): string {
-  const message = `${role} is a part of cell that the version on this node does not have: update cell there`;
-  return `import { CellError } from "cell";
-function missing() {
-  throw new CellError("FAILED_PRECONDITION", ${JSON.stringify(message)});
-}
-export default class {
-  constructor() {
-    for (const name of ${JSON.stringify(methods)}) this[name] = missing;
-  }
-}
-`;
 }
