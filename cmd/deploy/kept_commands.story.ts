@@ -92,7 +92,7 @@ test("the command line wins over [cell.cluster], and settings that neither gives
   cluster.write("shop/cell.toml", '[cell.cluster]\nkeep = 2\nwhere = ["disk=hdd"]\nreplace_after = "never"\n');
   const deployed = await cluster.cell(["deploy", "shop/hello.ts", "--where", "Disk=SSD", "--where", "node!=bob"]);
   expect(deployed.stderr).toContain("hello: keep goes from 3 to 2, as cell.toml says");
-  expect(deployed).toMatchObject({ exit: 0, stderr: expect.stringContaining("hello is kept: release 7, 3 of 3 up") });
+  expect(deployed).toMatchObject({ exit: 0, stderr: expect.stringContaining(": release 7, 3 instances up") });
   const request = cluster.askedOf("keep")[0]!.args[0];
   expect(request).toMatchObject({ keep: 2, where: ["disk=ssd", "node!=bob"], replaceAfterMs: null });
   expect(request).not.toHaveProperty("spread");
@@ -110,7 +110,7 @@ test("a skipped node is named, also in JSON, and is no success", async () => {
   const { exit, stdout, stderr } = await cluster.cell(["deploy", "hello.ts", "--json"]);
   expect(exit).toBe(1);
   expect(JSON.parse(stdout).skipped).toMatchObject([{ node: "cid", reason: "the disk is full" }]);
-  expect(stderr).toContain("hello: release 7, 3 of 3 up, but it skipped cid\n  cid: the disk is full\n");
+  expect(stderr).toContain("hello: release 7, 3 instances up, but it skipped cid\n  cid: the disk is full\n");
 });
 
 test("a release that another one has overtaken is no success", async () => {
@@ -189,7 +189,7 @@ test("wrong usage exits with 2, unknown names with 3, and nothing is changed", a
 test("completion offers kept services, modes and labels", async () => {
   const offered = async (...words: string[]) =>
     (await cluster.cell(["__complete", "fish", ...words])).stdout.replaceAll("\0", "\n");
-  expect(await offered("stop", "")).toBe("words\nhello\tkept, 3 of 3 up\n");
+  expect(await offered("stop", "")).toBe("words\nhello\t3 of 3 up\n");
   expect(await offered("move", "hello", "b")).toBe("words\nbob\talive\n");
   expect(await offered("deploy", "hello.ts", "--keep", "ev")).toBe("words\nevery-node\tone on each node\n");
   expect(await offered("deploy", "hello.ts", "--where", "")).toBe("words\ndisk=ssd\n");
@@ -204,6 +204,6 @@ test("leave waits for a busy agent to list the data that the node owns", async (
 
 test.each(["health", "leave"])("%s says so if the agent does not list the kept services", async (command) => {
   cluster.agent("ann").answers.fleet = () => Promise.reject(new CellError("INTERNAL", "broken"));
-  const warning = expect.stringContaining(": the data of kept services was not checked: broken");
+  const warning = expect.stringContaining(": the data of the cluster's services was not checked: broken");
   expect(await cluster.cell([command])).toMatchObject({ exit: 0, stderr: warning });
 });

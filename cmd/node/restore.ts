@@ -50,7 +50,7 @@ export function command(): AnyCommand {
       }
       if (kept.length > 0) {
         say(
-          `Kept: ${nameList(kept)}. If other nodes know of later changes, those win; cell rollback undoes a release.`,
+          `If other nodes know of later changes to ${nameList(kept)}, those win; cell rollback undoes a release.`,
         );
       }
       for (const service of copied) {

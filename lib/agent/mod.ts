@@ -2,12 +2,15 @@
  * The node agent, which keeps the services of this machine running. Its command and its service are named `nucleus`.
  *
  * **There are three kinds of state.**
- * - The desired state is in `state.db` (`lib/state`). Only validated requests change it.
+ * - The node's desired state is in `state.db` (`lib/state`). Only validated requests change it: the fleet's orders
+ *   (`lib/fleet`), and commands for the node's own services, such as roles.
  * - The running processes are known by their locks in `run/` and their pids. The kernel maintains those, so they stay
  *   correct after any crash.
  * - The progress toward the desired state, such as back-off, missed heartbeats or a candidate under observation, is in
  *   the memory of the core (`core/`) and may be lost. After a crash the agent reads the locks and the desired state,
  *   and continues from there.
+ *
+ * `docs/internals/life-of-a-deploy.md` follows a deploy through the parts.
  *
  * **Changes are stored first.** A request is validated, then stored, and only then passed to the core. So an
  * acknowledged request survives a power loss. On a full disk the request fails and running services are unaffected.

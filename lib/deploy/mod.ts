@@ -5,6 +5,8 @@
  * steps and findings, or throws the first refusal. A dry run is a plan that is not executed. `execute` runs the steps,
  * yields events, and undoes an application's steps if one fails.
  *
+ * `docs/internals/life-of-a-deploy.md` follows one deploy through the files.
+ *
  * **One service is a plan of one.** An application adds a lock, an order among its services, and a record in the
  * cluster of what to restore. One service needs no such record, because the agent undoes a failed release itself.
  *

@@ -1,7 +1,7 @@
 /**
- * The fleet is the scheduler of kept services: the services that the cluster keeps running on whichever nodes suit
- * them. It has one desired state for the whole cluster: which services run, in which release, with how many replicas,
- * and where.
+ * The fleet is the scheduler. It has one desired state for the whole cluster, also a cluster of one: which services run,
+ * in which release, with how many replicas, and where. In names, `kept` means that the fleet has a service, and `byHand`
+ * that it is a node's own, as a role or an installed package is.
  *
  * **No leader.** The state is a set of signed records, and every node has all of them. Every node computes the same
  * placement from them, and then applies only its own part. A scheduler led by Raft was rejected, because in a two-node
@@ -16,8 +16,11 @@
  * **Placement** (`core/placement.ts`) spreads replicas over regions and zones, and then uses weighted rendezvous
  * hashing. A missing node keeps its replicas for `replace_after`. Nodes with data are chosen first.
  *
+ * **Pins** (`core/pinned_placement.ts`). A service without placement has one condition for each node on which it was
+ * deployed. No node stands in for those, and secrets and images follow the conditions (docs/internals/decisions/0132).
+ *
  * **Files** (`core/data_placement.ts`). A node's status reports whether the node has data files of a service, even of a
- * service that is not kept. A service with one replica runs on the node with its files, or waits for that node.
+ * node's own. A service with one replica runs on the node with its files, or waits for that node.
  *
  * **Copies** (`core/copy_placement.ts`). A service with `[cell.data]` runs on a node whose status reports that its copy
  * may take over. A suspect owner counts as failed as soon as its lease has expired (`core/suspect_owner_watch.ts`).
@@ -26,7 +29,7 @@
  * **Secrets** (`core/secret_changes.ts`). Each change of a secret has its own record. A release that lacks a change is
  * republished with it, so secrets merge independently of code.
  *
- * **Hosts** (`core/site_claims.ts`). Each node signs claims to the HTTP hosts and paths of its services, kept or not.
+ * **Hosts** (`core/site_claims.ts`). Each node signs claims to the HTTP hosts and paths of all services that it runs.
  * Claims to public TCP ports follow the same rules (`core/port_claims.ts`).
  * The oldest claim wins.
  *

@@ -5,7 +5,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "cluster/dht": ["dht"],
   "cluster/far-links": ["bundle"],
   "operating/scripting": ["wait"],
-  "cluster/kept-services": ["move", "drain"],
+  "cluster/placement": ["move", "drain"],
   "cluster/membership": ["members", "leave"],
   "cluster/nodes": ["token", "join", "topology", "discover"],
   "cluster/lending": ["lend"],

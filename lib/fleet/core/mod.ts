@@ -10,7 +10,8 @@
  * A plan is a pure function of the records and the members (service_planner.ts). A reconciler's only state is its
  * timers, so a node that crashes at any step resumes from its records and its running services. Settings that are
  * deployed with a release are kept or rolled back with that release (size_trial.ts). If a merge pairs a release with
- * settings that differ from it in `[cell.data]`, a node repairs them (settings_repair.ts).
+ * settings that differ from it in `[cell.data]`, a node repairs them (settings_repair.ts). The nodes of a service without
+ * placement stand in its settings, and the planner takes them as they are (pinned_placement.ts).
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
 export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";

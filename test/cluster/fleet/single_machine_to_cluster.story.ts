@@ -42,7 +42,7 @@ test("a first release that fails leaves the deployment by hand, and commands mea
 
 test("without a network it takes over release 2 as release 1, with its variables", async () => {
   const { stderr } = await ann.deploy("hello", helloSource("three"), ["--keep", "1", ...QUICKLY]);
-  expect(stderr).toContain("hello is kept: release 1, 1 of 1 up");
+  expect(stderr).toContain("release 1, 1 instance up");
   expect(await ann.call<string>("hello", "greet")).toBe("three!");
   expect((await ann.ask<InstanceStatus[]>("instances")).map(({ release }) => release)).toEqual([1]);
   await untilRunning(ann, ["ann:1"]);

@@ -57,8 +57,8 @@ describe.skipIf(whyNoWan() !== undefined)("a kept service with near", () => {
   });
 
   test.each([
-    ['keep = "exactly-one"', "it is kept as exactly-one"],
-    ['keep = "every-node"', "it is kept as every-node"],
+    ['keep = "exactly-one"', "it is exactly-one"],
+    ['keep = "every-node"', "it is every-node"],
     ["[cell.data]", "it has data"],
     ['keep = 1\n[cell.routing]\nstrategy = "round-robin"', "do not prefer a near instance"],
   ])("is refused beside %j", async (setting, reason) => {

@@ -74,7 +74,7 @@ export class DeployChecks implements DeployPort {
       throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: a role cannot have a canary`);
     }
     if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
-      throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
+      throw new CellError("INVALID_ARGUMENT", `deploying ${service}: a role cannot be exactly-one`);
     }
     await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
     await waitForSecretsTrial(this.local.supervisor, service);
