@@ -1,7 +1,7 @@
 import { CellError, succeeds } from "../../base/mod.ts";
 import { type Variables, WITHHELD_KEY_MARK } from "../../fleet/artifacts/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, SecretMerger } from "../../fleet/mod.ts";
+import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, obeys, SecretMerger } from "../../fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { DataLeases, type DataOptions } from "../copies/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../../state/mod.ts";
@@ -134,8 +134,8 @@ export class FleetWiring {
     cluster.answer({
       holdLoad: (caller, service, sha256, sealed) =>
         artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
-      keptPackage: (_caller, sha256) => artifacts.manager.servePackage(sha256),
-      keptChanges: (_caller, sha256, base) => artifacts.manager.servePackage(sha256, base),
+      keptPackage: (caller, sha256) => artifacts.servePackage(caller.node, sha256),
+      keptChanges: (caller, sha256, base) => artifacts.servePackage(caller.node, sha256, base),
       errorPage: (_caller, service) => local.sites.errorPage(service),
       imageBlob: (_caller, digest, offset) => readBlob(digest, offset),
       sealedFile: (caller, id) => artifacts.manager.serveFile(id, caller.node),
@@ -221,6 +221,10 @@ export class FleetWiring {
       makeRoom: (base, isShort) => this.options.local.makeRoom(base, isShort),
       onPackageStored: () => void local.assets.updateAll(),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
+      isManager: (id) => {
+        const { view } = this.fleet;
+        return view !== undefined && obeys(view.self, view.node(id) ?? { id, name: "" });
+      },
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {
         const plan = this.fleet.view?.services.current(service);

@@ -1,6 +1,5 @@
 /** Places a service that has no placement: on the nodes where it was deployed, whatever happens to them. */
-import { PINNED_NODES_MAX, type PinnedNode, sum, withPinnedNodes } from "../../base/mod.ts";
-import { refusal } from "./change_refusals.ts";
+import { notStartedError, PINNED_NODES_MAX, type PinnedNode, sum, withPinnedNodes } from "../../base/mod.ts";
 import type { Sizing } from "./record_types.ts";
 import type { DesiredState, Placement, PlanContext } from "./service_plan.ts";
 
@@ -55,7 +54,8 @@ export function pinnedTo(
   nodes: readonly PinnedNode[],
 ): Pick<Sizing, "where" | "keep" | "isStopped"> {
   if (nodes.length > PINNED_NODES_MAX) {
-    throw refusal(
+    throw notStartedError(
+      "FAILED_PRECONDITION",
       `a service without placement has at most ${PINNED_NODES_MAX} nodes. Let the cluster place it: --keep ${nodes.length}`,
     );
   }

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import {
   abridged,
+  CellError,
   isPin,
   type Labels,
   lackedFeatureText,
@@ -62,6 +63,8 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   /** See `LocalServices.makeRoom`. */
   makeRoom(base?: string, isShort?: boolean): Promise<void>;
   onPackageStored(): void;
+  /** Whether the node with this id is one of this node's managers. */
+  isManager(id: string): boolean;
 }
 
 /**
@@ -98,6 +101,18 @@ export class FleetArtifacts implements ArtifactsPort {
   /** See `FleetArtifactsOptions.takeOver`. */
   takeOver(service: string, hasVariables: boolean): Promise<TakenSettings> {
     return this.options.takeOver(service, hasVariables);
+  }
+
+  /**
+   * Like `ArtifactManager.servePackage`, for the node `caller`. Throws PERMISSION_DENIED if only pinned services have the
+   * package, unless the caller runs one of them or manages this node.
+   */
+  servePackage(caller: string, sha256: string, base?: string): AsyncGenerator<Uint8Array, void, void> {
+    const releases = this.options.releases().filter((release) => release.package === sha256);
+    const isPrivate = releases.length > 0 &&
+      releases.every((release) => holdersOf(release)?.includes(caller) === false);
+    if (!isPrivate || this.options.isManager(caller)) return this.manager.servePackage(sha256, base);
+    throw new CellError("PERMISSION_DENIED", "the code of a pinned service is only for its nodes and their managers");
   }
 
   /** Stops the transfers in the background. */
