@@ -95,6 +95,9 @@ test("no node stands in for a last owner whose files a power cut has taken", () 
   const { world, home, follower } = onBrokenTrial();
   follower.killAgent();
   failTrial(world, home);
+  // The record of the failure has to reach the disk, or the trial would begin again after the power cut.
+  world.store.isDown = true;
+  world.run(1 * SECOND);
   home.platter.synced = new Set();
   home.cutPower();
   world.repair();

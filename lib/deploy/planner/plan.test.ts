@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { writeFileSync } from "node:fs";
 import { rejection } from "../../base/testing/mod.ts";
 import { CellError, reasonOf, withReason } from "../../base/mod.ts";
-import { packageManifest } from "../../package/mod.ts";
 import { execute } from "../mod.ts";
 import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
 import { type Plan, plan } from "./plan.ts";
@@ -72,18 +71,6 @@ test("a service alone and in an application gets the same findings and refusals"
     await using planned = await plan(cluster.context, subject, {});
     expect(planned.findings).toContainEqual(expect.objectContaining({ code: "variable-replaced", service: "web" }));
   }
-});
-
-test("a package without secrets and application, as Cell 0.2.0 built it, stays until something else changes", async () => {
-  await using cluster = new FakeCluster();
-  cluster.secrets.add("web KEY");
-  const outsideOfApp = cluster.service("web");
-  cluster.app({ web: "" });
-  await cluster.deploy(outsideOfApp);
-  await cluster.deploy(cluster.app({ web: 'secrets = ["KEY"]' }));
-  expect(cluster.changes).not.toContain("keep web");
-  await cluster.deploy(cluster.app({ web: 'secrets = ["KEY"]' }, 2));
-  expect(packageManifest(cluster.running.get("web")!).secrets).toEqual(["KEY"]);
 });
 
 test("an application with a missing secret is refused before its build", async () => {

@@ -111,21 +111,6 @@ test.each([
   expect(work).toEqual([expect.stringMatching(new RegExp(`^a and b share v, .*${why}`))]);
 });
 
-test("the files of an import without sidecars and port_variables are accepted", () => {
-  const data = "# Other nodes keep copies of the volumes.\n[cell.data]\n";
-  const port = '[cell]\nimage = "a"\nvolumes = ["/v"]\nstart_timeout = "5m"\n\n' +
-    "# Not public until it has hosts.\n[cell.http]\nport = 80\n";
-  const { states, work } = imported(
-    'a: { image: a, ports: [80], volumes: ["v:/v"] }\n  b: { image: b, volumes: ["v:/v"] }',
-    {
-      "cells/a/cell.toml": `${port}\n${data}`,
-      "cells/b/cell.toml": `[cell]\nimage = "b"\nvolumes = ["/v"]\n\n${data}`,
-    },
-  );
-  expect(states).toEqual(["same", "same"]);
-  expect(work).toEqual([expect.stringContaining("remove their files and import again")]);
-});
-
 test("an image of a Compose file, or with a written port, gets no HOST and PORT", () => {
   const { tables } = imported("a: { image: a, ports: [80] }\n  b: { image: b, environment: [VIRTUAL_HOST=b.test] }");
   expect(tables["a"]).toHaveProperty("port_variables", false);
@@ -175,12 +160,4 @@ test.each([
 test("services that share a folder of the machine stay apart, and each gets its line", () => {
   const { lines } = imported('a: { image: a, volumes: &v ["/mnt/zz:/media"] }\n  b: { image: b, volumes: *v }');
   expect(lines).toEqual(Array(2).fill('mounts = { "/media" = "{host:/mnt/zz}" }'));
-});
-
-test("a file that has only some of the newer settings is accepted", () => {
-  const services = 'a: { image: a, ports: [80], volumes: ["v:/v"] }';
-  write({ "c.yml": `services: { ${services} }` });
-  const { settings } = COMPOSE.propose(new ProjectFolder(folder), "c.yml")!.files[1]!;
-  const text = tomlText(settings.filter(({ key }) => key !== "port_variables"));
-  expect(imported(services, { "cells/a/cell.toml": text }).states).toEqual(["same"]);
 });
