@@ -33,7 +33,7 @@ export async function changeInstances(
   else await sayingWhere(service, on, () => changeAll(agent, service, change));
   await attribute(context, { service });
   if (detach) return undefined;
-  if (kept === null) return (await followProgress(context, service))?.up ?? 0;
+  if (kept === null) return await followProgress(context, service);
   // A node that is away stops the service when it returns, so only a stop succeeds without it.
   const after = await (change === "stop" || only ? followRollout(context, service) : settleKept(context, service));
   const changed = after?.holders.filter(({ nodeId }) => only === undefined || nodeId === only.nodeId) ?? [];

@@ -46,8 +46,7 @@ async function planAndExecute(program: Program, named: Release, flags: DeployFla
   let wantsExample = false;
   for await (const event of execute(context, planned)) {
     await context.emit(event);
-    wantsExample ||= event.kind === "up-on-node" ||
-      (event.kind === "up-in-cluster" && !event.kept.isStopped);
+    wantsExample ||= event.kind === "up" && !event.kept.isStopped;
   }
   await sayHowToVisit(context, only, options);
   sayNextRuns(service, events);
@@ -66,7 +65,10 @@ async function sayHowToVisit(
   }
   if (!detach) await sayPortAddresses(built.service, publicPortsOf(built.config));
   if (typeof source !== "string" && variables?.["GATEWAY_PUBLIC"] === "true" && !detach) {
-    await sayPublicPorts(context.agent, placement.kind === "node" && isLocalAgent(context, options));
+    await sayPublicPorts(
+      context.agent,
+      placement.kind === "node" && !placement.spread && isLocalAgent(context, options),
+    );
   }
 }
 

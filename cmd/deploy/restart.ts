@@ -1,5 +1,6 @@
 import { answerWithin, CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
-import { downtimeOf, warnOfNodes, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
+import { warnOfNodes } from "../../lib/deploy/consequences/mod.ts";
+import { findService } from "../../lib/deploy/rollout/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent, connectToServiceAgent, runningAgent } from "../../lib/service/agent_client/mod.ts";
@@ -63,12 +64,11 @@ async function restart(service: string, on: string | undefined, detach: true | u
   await using target = await connectToServiceAgent(service, on);
   const up = await changeInstances(target, { service, change: "restart", on, detach });
   if (up === undefined) return say(`${service}: restarting${onNode(on)}`);
-  const { agent, kept } = target;
-  const context = printingContext(agent);
-  const after = kept && await agent.kept(service);
-  const gap = await downtimeNote(agent, service, after ? after.gapMs ?? null : await downtimeOf(context, service));
+  const { agent } = target;
+  const after = await findService(agent, service);
+  const gap = await downtimeNote(agent, service, after?.gapMs ?? null);
   say(`${service}: restarted, ${counted(up, "instance")} up${onNode(on)}${gap}`);
-  await (after ? warnOfNodes(context, service, after.holders) : warnOfPorts(context, service));
+  await warnOfNodes(printingContext(agent), service, after?.holders ?? []);
 }
 
 async function restartAgent(node: string | undefined, detach: boolean): Promise<void> {

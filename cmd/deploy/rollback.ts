@@ -1,13 +1,12 @@
 import { existsSync } from "node:fs";
 import { UsageError } from "../../lib/base/mod.ts";
-import { beginRollback, type ReleaseHistory, releaseHistory } from "../../lib/deploy/rollout/mod.ts";
+import { beginRollback, isOwn, requireService } from "../../lib/deploy/rollout/mod.ts";
 import { isServiceName } from "../../lib/host/home/mod.ts";
 import { appFolderAround, isAppFolder } from "../../lib/project/app/mod.ts";
-import type { KeptRelease } from "../../lib/service/agent_api/mod.ts";
+import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { connectToServiceAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
-import { printingContext } from "../deploy_output/print_event.ts";
-import { showRelease } from "../deploy_output/show_release.ts";
+import { printingContext, showRelease } from "../deploy_output/print_event.ts";
 import { saySiteAddresses } from "../deploy_output/site_addresses.ts";
 import { assertAppOptions } from "../options/app_options.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -69,10 +68,10 @@ export function command({ roles }: Program): AnyCommand {
       if (list && to !== undefined) throw new UsageError("--list changes nothing, --to does: give one of them");
       await using target = await connectToServiceAgent(service, options.on);
       const { agent } = target;
-      const before = await releaseHistory(target, service, options.on);
+      const before = await requireService(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       const { on, yes = false } = options;
-      await confirmDiscard(printingContext(agent), [{ service, to, where: before.isKept ? "cluster" : "node" }], yes);
+      await confirmDiscard(printingContext(agent), [{ service, to, where: isOwn(before) ? "node" : "cluster" }], yes);
       const begun = await beginRollback(printingContext(agent), service, before, {
         to,
         on,
@@ -84,7 +83,7 @@ export function command({ roles }: Program): AnyCommand {
         const { sayIfSchemaChanged } = await import("../data/restore_advice.ts");
         await sayIfSchemaChanged(service, answer.again ?? answer.release);
       }
-      const up = await showRelease(agent, answer, before.isKept, options);
+      const up = await showRelease(agent, answer, options);
       if (up === undefined) return;
       const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
       say(`${service}: release ${answer.release} ${what}, ${up}`);
@@ -103,7 +102,7 @@ function isAppPath(text: string): boolean {
   return text !== "" && !isServiceName(text) && isAppFolder(text);
 }
 
-function releaseLines(history: ReleaseHistory, nowMs: number): string[] {
+function releaseLines(history: KeptService, nowMs: number): string[] {
   const rows = history.releases.map((release) => [
     String(release.number),
     formatDuration(Math.max(0, nowMs - release.createdAt.getTime())),
@@ -114,7 +113,7 @@ function releaseLines(history: ReleaseHistory, nowMs: number): string[] {
   return titledTable(COLUMNS, rows, stdoutStyle());
 }
 
-function noteOf(one: KeptRelease, { releases, release, isRollingOut }: ReleaseHistory): string {
+function noteOf(one: KeptRelease, { releases, release, isRollingOut }: KeptService): string {
   const state = one.number === release && (isRollingOut ? "rolls out" : "current");
   return [state, repeatText(one, releases)].filter(Boolean).join(", ");
 }

@@ -1,7 +1,8 @@
 import { mapConcurrent, OutcomeError, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { findService, isOwn } from "../../lib/deploy/rollout/mod.ts";
 import { askReports } from "../../lib/deploy/verification/mod.ts";
 import type { HttpSite, SiteAnswer, SiteVisit } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, findKept } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -27,12 +28,9 @@ export async function sayAddressStatus(
   addresses: readonly Address[],
 ): Promise<void> {
   if (addresses.length === 0) return;
-  const kept = await findKept(agent, service);
+  const found = await findService(agent, service);
   // A request would start the service, which may be waiting for its data.
-  const isAsleep = kept
-    ? kept.wanted === 0
-    : (await agent.status()).services.some(({ name, state }) => name === service && state === "idle");
-  if (isAsleep) return say(`${service} sleeps, so its addresses were not tried`);
+  if (found?.wanted === 0) return say(`${service} sleeps, so its addresses were not tried`);
   const visit = ({ host, path, listener }: Address): Promise<SiteAnswer | string> =>
     gateway.visitSite({ service, host, path, listener })
       .catch((error: unknown) => toCellError(error).message);
@@ -42,7 +40,7 @@ export async function sayAddressStatus(
     pollWithin(SETTLE_MS_MAX, () => visit(address), isSettled, { intervalMs: SETTLE_MS_MAX / 6 });
   const [answers, { reports }] = await Promise.all([
     mapConcurrent(addresses, VISITS_AT_ONCE, visitUntilSettled),
-    askReports(agent, [{ service, where: kept ? "cluster" : "node" }], performance.now()),
+    askReports(agent, [{ service, where: found && !isOwn(found) ? "cluster" : "node" }], performance.now()),
   ]);
   const port = reports.find((report) => report.port !== undefined)?.port;
   const ofImage = port === undefined ? "" : ` (from port ${port} of the image)`;

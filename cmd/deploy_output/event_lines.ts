@@ -6,7 +6,7 @@ import type { Style } from "../terminal/color.ts";
 import { problemLines } from "../terminal/problem_lines.ts";
 import { schemaChangeLine } from "../terminal/schema_change_line.ts";
 import { orderLines, settingLines } from "./plan_lines.ts";
-import { clusterAcceptedLines, nodeAcceptedLines } from "./release_lines.ts";
+import { acceptedLines } from "./release_lines.ts";
 
 /** Returns an event's lines for stderr. */
 export function eventLines(event: DeployEvent, style: Style): string[] {
@@ -23,20 +23,10 @@ export function eventLines(event: DeployEvent, style: Style): string[] {
       return settingLines(event);
     case "app-ordered":
       return orderLines(event);
-    case "without-share": {
-      const names = event.members.map(({ name, state }) => `${name} (${state})`);
-      return [`${style.yellow("without a share:")} ${names.join(", ")}`];
-    }
     case "backup-key":
       return keyLines(event);
-    case "node-accepted":
-      return nodeAcceptedLines(event);
-    case "cluster-accepted":
-      return clusterAcceptedLines(event);
-    case "outside-spread": {
-      const fact = `${event.service} also runs on ${event.nodes.join(", ")}, which this deploy does not include: `;
-      return [`${style.yellow(fact)}cell rm ${event.service} --on NODE`];
-    }
+    case "accepted":
+      return acceptedLines(event);
     case "failed":
       return [event.message];
     case "undoing":
@@ -57,11 +47,8 @@ export function eventLines(event: DeployEvent, style: Style): string[] {
     case "step-ended":
     case "progress":
     case "progress-ended":
-    case "up-in-cluster":
-    case "up-on-node":
-    case "node-outcome":
-    case "release-outcome":
-    case "spread-outcome":
+    case "up":
+    case "outcome":
       return [];
   }
 }

@@ -1,8 +1,8 @@
-import { CellError, nameList, plainName, UsageError } from "../../lib/base/mod.ts";
+import { nameList, plainName, UsageError } from "../../lib/base/mod.ts";
 import { type AppScope, assertOwn, enterApp } from "../../lib/deploy/app/mod.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { appFolderAround } from "../../lib/project/app/mod.ts";
-import { type AgentClient, connectToAgent, nameOwners } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, assertMayName, connectToAgent, nameOwners } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -11,7 +11,7 @@ import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { changeSecrets, type Place, placeOf } from "./change_secrets.ts";
+import { changeSecrets } from "./change_secrets.ts";
 import { planImport, type PlannedSecret, type Receiver } from "./plan_import.ts";
 import { assertNoMissingPassword } from "./read_secret_value.ts";
 import { dataSettings } from "../../lib/package/mod.ts";
@@ -93,12 +93,9 @@ async function setSecrets(
   secrets: readonly { readonly name: string; readonly value: string }[],
   options: Options,
 ): Promise<void> {
-  const place = await placeOf(agent, service, options.on).catch((error: unknown): Place => {
-    if (error instanceof CellError && error.code === "NOT_FOUND") return "waiting";
-    throw error;
-  });
+  assertMayName(await agent.kept(service), options.on);
   warn(replacedSecretWarnings(secrets.map(({ name }) => name)));
-  await changeSecrets(agent, service, place, secrets.map(({ name, value }) => ({ name, value })), options);
+  await changeSecrets(agent, service, secrets.map(({ name, value }) => ({ name, value })), options);
   await agent.setWaitingApp(service, scope.names.name);
 }
 

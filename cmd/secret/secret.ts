@@ -1,5 +1,5 @@
 import type { SecretStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -14,7 +14,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
-import { changeSecrets, placeOf } from "./change_secrets.ts";
+import { assertTakesSecrets, changeSecrets } from "./change_secrets.ts";
 import { importCommand } from "./import_secrets.ts";
 import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
 import { assertNoMissingPassword, readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
@@ -80,9 +80,9 @@ function setCommand(): AnyCommand {
       if (options.new && options.on === undefined) await ensureAgent();
       await using agent = await connectToAgent({ node: options.on });
       if (options.new) await assertOwnName(agent, service);
-      const place = await placeOf(agent, service, options.on).catch((error: unknown) => {
+      await assertTakesSecrets(agent, service, options.on).catch((error: unknown) => {
         if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
-        if (options.new) return "waiting" as const;
+        if (options.new) return;
         error.message += "\nFor a secret before its first deploy, add --new.";
         throw error;
       });
@@ -93,7 +93,7 @@ function setCommand(): AnyCommand {
       const existing = given.some(({ value }) => value === "") ? await agent.secrets(service) : [];
       const { secrets, warnings } = withoutErasures(given, existing.map((secret) => secret.name));
       warn([...warnings, ...replacedSecretWarnings(secrets.map((secret) => secret.name))]);
-      await changeSecrets(agent, service, place, secrets, options);
+      await changeSecrets(agent, service, secrets, options);
       if (options.new) await claimWaitingSecrets(agent, service);
     });
 }
@@ -111,7 +111,7 @@ function rmCommand(): AnyCommand {
     .option("--on <node>", ON_NODE)
     .action(async (service, name, options) => {
       await using agent = await connectToAgent({ node: options.on });
-      const place = await placeOf(agent, service, options.on);
+      await assertTakesSecrets(agent, service, options.on);
       // Removing a secret may be what repairs unreadable ones.
       const secrets = await askForAdvice(`the secrets of ${service}`, agent.secrets(service));
       if (secrets?.some((one) => one.name === name && one.isRequired)) {
@@ -120,7 +120,7 @@ function rmCommand(): AnyCommand {
           options.yes,
         );
       }
-      await changeSecrets(agent, service, place, [{ name, value: null }], options);
+      await changeSecrets(agent, service, [{ name, value: null }], options);
     });
 }
 
@@ -135,7 +135,7 @@ function lsCommand(): AnyCommand {
     .option("--on <node>", ON_NODE)
     .action(async (service, { json, on }) => {
       await using agent = await connectToAgent({ node: on });
-      if (service !== undefined && await findKept(agent, service) === null) await placeOf(agent, service, on);
+      if (service !== undefined && await agent.kept(service) === null) await assertTakesSecrets(agent, service, on);
       const services = service === undefined ? await allServices(agent) : [service];
       const secrets: (SecretStatus & { service: string })[] = [];
       for (const one of services) {

@@ -14,7 +14,7 @@ test("one service is released without a record, and its failure is thrown as it 
   await cluster.deploy(cluster.service("web"));
   expect(cluster.changes).toEqual(["keep web"]);
   const kinds = cluster.events.map(({ kind }) => kind).filter((kind) => kind !== "progress-ended");
-  expect(kinds.slice(-5)).toEqual(["step-began", "cluster-accepted", "release-outcome", "up-in-cluster", "step-ended"]);
+  expect(kinds.slice(-5)).toEqual(["step-began", "accepted", "outcome", "up", "step-ended"]);
   cluster.failing.add("keep web");
   await expect(cluster.deploy(cluster.service("web"))).rejects.toMatchObject({ code: "ABORTED" });
   expect(cluster.changes).toEqual([]);
@@ -122,7 +122,7 @@ test.each(["password", "allow_from"])("a rollback asks if the agent cannot keep 
   await cluster.deploy(cluster.app(SHOP, 2));
   cluster.changes.length = 0;
   cluster.rollbackChanges.set("web", [{ key: `http.${guard}`, before: '["10.0.0.1"]', after: null }]);
-  const history = { releases: [], release: 2, isRollingOut: false, isKept: true };
+  const history = (await cluster.context.agent.kept("web"))!;
   const options = { to: undefined, on: undefined, roles: [], confirm: refuse };
   await expect(beginRollback(cluster.context, "web", history, options)).rejects.toThrow(guard);
   await expect(planRollback(cluster.context, "shop", false, refuse)).rejects.toThrow(guard);

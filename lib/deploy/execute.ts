@@ -1,5 +1,5 @@
 import { assert, nameList } from "../base/mod.ts";
-import { type AppLock, failuresOf, keepAsItRuns, membersOf, restoreSteps } from "./app/mod.ts";
+import { type AppLock, failuresOf, membersOf, restoreSteps } from "./app/mod.ts";
 import { reportLastingMigration } from "./consequences/mod.ts";
 import { HeldResults, verifyDeploy } from "./verification/mod.ts";
 import {
@@ -104,8 +104,6 @@ async function runStep(context: DeployContext, plan: Plan, step: Step): Promise<
       return await context.provideDependencies(step.path, step.name, {});
     case "found-store":
       return await provideStore(context, step.service);
-    case "adopt":
-      return await keepAsItRuns(context, step.built, step.from);
     case "decommission":
       return await decommissionRole({ roles: [step.role] }, agent, step.service, plan.options.on, step.remaining);
     case "release":

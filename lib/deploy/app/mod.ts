@@ -11,7 +11,6 @@ export { type AppLock, lockApp } from "./app_lock.ts";
 export * from "./app_scope.ts";
 export { checkApp, checkEntries, entriesOf, readAppTypes } from "./app_types.ts";
 export { findFiles, folderText, moveAdvice } from "./data_folders.ts";
-export { findByHand, keepAsItRuns } from "./hand_deployments.ts";
 export { assertOwn, ownNameAdvice } from "./foreign_services.ts";
 export { withRecognizedApp } from "./other_checkout.ts";
 export { askedApp, removeStage } from "./remove_stage.ts";

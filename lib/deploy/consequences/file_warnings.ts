@@ -54,16 +54,6 @@ export function warnOfUnmigratedFiles(context: Reporter, { name, holders }: Kept
   report(context, "files-unmigrated", name, text);
 }
 
-/** Before a deploy to one node, warns if other nodes have files from another deployment of the service. */
-export async function warnOfFilesElsewhere(context: Context, service: string): Promise<void> {
-  const { filesOn: nodes } = await context.agent.whereabouts(service);
-  if (nodes.length === 0) return;
-  const text =
-    `${service} has files on ${nameList(nodes)}, and runs without them on this node. To use them, remove it here and ` +
-    `deploy it with --on ${nodes[0]}, or with --keep 1`;
-  report(context, "files-elsewhere", service, text);
-}
-
 /** Returns warnings for the services whose only files, or a needed copy of them, were on a removed node. */
 export function lostFilesWarnings(kept: readonly KeptService[], removed: string): string[] {
   return kept.flatMap(({ name, waitsFor, holders }) =>

@@ -13,9 +13,8 @@ export {
 export { droppedTableWarning, fewNodesWarnings, neededCopyWarnings, STAY_UP_ADVICE } from "./copy_warnings.ts";
 export { backlogWarnings, knownParties, removalWarnings, rollbackWarnings } from "./event_warnings.ts";
 export * from "./file_warnings.ts";
-export { downtimeOf, warnOfNodes, warnOfNoOffer, warnOfPorts } from "./node_warnings.ts";
+export { warnOfNodes, warnOfNoOffer, warnOfPorts } from "./node_warnings.ts";
 export { brokenCallers, callersOf, outsideImports } from "./outside_callers.ts";
-export { warnOfBareNodes, warnOfTakeoverLosses, warnOfUnchangedNodes } from "./other_deployments.ts";
 export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_variables.ts";
 export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";
 export { reportIfUnvisited } from "./unvisited_trial.ts";

@@ -2,7 +2,6 @@
 import type { ServiceConfig } from "../../package/mod.ts";
 import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
 import { VARIABLE_PREFIX } from "./change_summary.ts";
-import { deploymentsOn } from "./other_deployments.ts";
 
 /** A service whose `cell.toml` has got the variables that lead to a database. */
 export interface NewlyConnected {
@@ -23,21 +22,17 @@ export async function nodeVariableWarnings(
   database: string,
 ): Promise<string[] | undefined> {
   const kept = await findKept(agent, service);
-  const everywhere = (await agent.members()).map(({ name }) => name);
-  const byHand = kept?.release ? [] : await deploymentsOn(agent, service, everywhere);
   const sha256 = kept?.releases.find(({ number }) => number === kept.release)?.package;
   // A preview of the same code without variables would remove each of them.
   const preview = sha256 && await agent.previewKeep({ service, package: sha256, mode: "swap", env: {} });
-  const keys = preview ? preview.changes.map(({ key }) => key).filter((key) => key.startsWith(VARIABLE_PREFIX)) : [];
-  const variables = new Set([
-    ...keys.map((key) => key.slice(VARIABLE_PREFIX.length)),
-    ...byHand.flatMap((one) => one.variables),
-  ]);
-  const secrets = [...(await agent.secrets(service)).map(({ name }) => name), ...byHand.flatMap((one) => one.secrets)];
-  if (kept === null && secrets.length === 0 && !byHand.some(({ isDeployed }) => isDeployed)) return undefined;
+  const keys = preview ? preview.changes.map(({ key }) => key) : [];
+  const secrets = (await agent.secrets(service)).map(({ name }) => name);
+  if (kept === null && secrets.length === 0) return undefined;
   const hidden = added.filter((name) => secrets.includes(name));
   const isDatabaseNew = await findKept(agent, database) === null;
-  const replaced = added.filter((name) => isDatabaseNew && variables.has(name) && !hidden.includes(name));
+  const replaced = added.filter((name) =>
+    isDatabaseNew && keys.includes(VARIABLE_PREFIX + name) && !hidden.includes(name)
+  );
   const where = config.cluster?.where === undefined ? kept?.where ?? [] : [];
   return [
     where.length > 0 &&

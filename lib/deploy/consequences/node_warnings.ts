@@ -46,17 +46,3 @@ export async function warnOfNoOffer(context: Context, service: string, { allow }
   );
   if (warning !== null) report(context, "not-offered", service, `${service}: ${warning}`);
 }
-
-/**
- * Returns the service's downtime in milliseconds while a release or a restart replaced its instances. Null if there was
- * none, or if it is unknown.
- */
-export async function downtimeOf(context: Context, service: string): Promise<number | null> {
-  const downtimeMs = await queryAdvice(
-    context,
-    service,
-    `whether ${service} had a downtime`,
-    context.agent.gap(service),
-  );
-  return downtimeMs === null ? null : Math.round(downtimeMs);
-}

@@ -25,7 +25,7 @@ export async function shipImage(context: Context, release: PreviewedRelease): Pr
   for (const image of images) if (!ofRegistries.includes(image)) await uploadImage(context, service, image.digest);
   const { placement } = release;
   // A pinned service's deploy talks to one of its nodes.
-  const isHereAlone = placement.kind === "cluster" ? placement.pinned?.nodes.length === 1 : placement.kind === "node";
+  const isHereAlone = placement.kind === "node" || placement.pinned?.nodes.length === 1;
   if (isHereAlone) return await pullAll(context, agent, release, service);
   const receivers = await receiversOf(context, release);
   if (ofRegistries.length > 0 && receivers.length > 0) {
@@ -67,8 +67,6 @@ export async function showingProgress(
 }
 
 async function receiversOf({ agent }: Context, { placement, request }: PreviewedRelease): Promise<Receiver[]> {
-  // A node of `--spread` fails alone, in its own release.
-  if (placement.kind === "spread") return placement.shares.map(({ member }) => ({ ...member, isChosen: false }));
   if (placement.kind === "cluster" && placement.pinned !== undefined) {
     const { nodes } = placement.pinned;
     return (await agent.members()).filter(({ id, state }) => state === "alive" && nodes.includes(id))

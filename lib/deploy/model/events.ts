@@ -1,18 +1,10 @@
 import type { AppPlan } from "../../project/app/mod.ts";
 import type { CheckReport } from "../../project/mod.ts";
 import type { Change } from "../../schema/mod.ts";
-import type {
-  DeployAnswer,
-  KeepAnswer,
-  KeepRequest,
-  KeptService,
-  Member,
-  ServiceStatus,
-} from "../../service/agent_api/mod.ts";
+import type { KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import type { ReleaseOptions } from "./options.ts";
-import type { KeptOutcome, NodeOutcome, RepeatOutcome, SpreadOutcome } from "./outcomes.ts";
-import type { NamedChange, Release } from "./release.ts";
+import type { Outcome } from "./outcomes.ts";
+import type { NamedChange } from "./release.ts";
 import type { Step } from "./step.ts";
 
 /** The fields of each kind of event. */
@@ -36,23 +28,17 @@ interface EventFields {
   };
   /** An application has passed its checks. `joining` are deployed already, but not as its members. */
   "app-ordered": { app: string; order: AppPlan; created: string[]; joining: string[]; prunes: boolean };
-  "without-share": { members: readonly Member[] };
 
   "step-began": { step: Step };
   /** The step has succeeded or failed. */
   "step-ended": { step: Step };
   /** The key is stored only after this event has been handled, and is never shown again. */
   "backup-key": { service: string; secret: string; value: string };
-  "node-accepted": { answer: DeployAnswer; mode: Release["mode"]; options: ReleaseOptions };
-  "cluster-accepted": { answer: KeepAnswer; request: KeepRequest };
-  "up-on-node": { answer: DeployAnswer; up: number; downtimeMs: number | null; isCrashing?: boolean };
-  "up-in-cluster": { answer: KeepAnswer; kept: KeptService; isCrashing?: boolean };
-  /** `beside` are the releases of other species that go on. */
-  "node-outcome": { outcome: NodeOutcome; beside: ServiceStatus["releases"] };
+  "accepted": { answer: KeepAnswer; request: Pick<KeepRequest, "parallel" | "canary"> };
+  /** `on` is set if the deploy goes to several nodes one by one. */
+  "up": { answer: KeepAnswer; kept: KeptService; on?: string; isCrashing?: boolean };
   /** It also precedes the error of a failed release. */
-  "release-outcome": { outcome: KeptOutcome | RepeatOutcome };
-  "spread-outcome": { outcome: SpreadOutcome };
-  "outside-spread": { service: string; nodes: readonly string[] };
+  "outcome": { outcome: Outcome };
 
   /** A release of an application has failed. */
   "failed": { service: string; message: string };

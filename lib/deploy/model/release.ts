@@ -1,13 +1,6 @@
 import type { AppNames } from "../../base/mod.ts";
 import type { BuildStage, BuiltPackage } from "../../package/mod.ts";
-import type {
-  DeployChange,
-  DeployPreview,
-  DeployRequest,
-  KeepRequest,
-  Member,
-  Spread,
-} from "../../service/agent_api/mod.ts";
+import type { DeployChange, DeployPreview, DeployRequest, KeepRequest, Member } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 
 /** The input of `cell deploy`: the path of a file or folder, or a role. */
@@ -52,24 +45,17 @@ export type SettingChange = DeployChange & { nodes?: string[] };
  */
 export type NamedChange = SettingChange & { opens?: string };
 
-/** The parameters of a `--spread` deploy. */
-export interface Spreading {
-  by: Spread;
-  /** The total number of replicas on all nodes. */
-  replicas: number;
-  /**
-   * Whether this node must get at least one replica, because it has files of the role that the instances on other nodes
-   * wait for.
-   */
-  isNeededHere: boolean;
-}
-
-/** One node's share of the replicas. */
+/** One node's share of a role's instances. */
 export interface Share {
   readonly member: Member;
-  readonly replicas: number;
-  readonly minReplicas: number | undefined;
-  readonly maxReplicas: number | undefined;
+  readonly counts: Pick<DeployRequest, "replicas" | "minReplicas" | "maxReplicas">;
+}
+
+/** The nodes of a role that is deployed to several at once. */
+export interface Spreading {
+  readonly shares: readonly Share[];
+  /** The nodes that get no share because they cannot be reached. */
+  readonly away: readonly Member[];
 }
 
 /** The nodes of a service without placement, by id. */
@@ -79,24 +65,13 @@ export interface PinnedTarget {
   readonly named: string | undefined;
 }
 
-/** Who takes a release: the cluster, or for a role one node, or each node with a share. */
+/** Who takes a release: the cluster, or for a node's own service the agent's node, or each node of `spread`. */
 export type Target =
   | { readonly kind: "cluster"; readonly pinned?: PinnedTarget }
-  | { readonly kind: "node" }
-  | ({ readonly kind: "spread" } & Spreading);
-
-/** The nodes of a `--spread` deploy. */
-export interface SpreadPlacement {
-  readonly kind: "spread";
-  readonly shares: readonly Share[];
-  /** The ids of the nodes that have got the package, and have answered the preview. */
-  readonly previewed: readonly string[];
-  /** The nodes that get no share because they cannot be reached. */
-  readonly away: readonly Member[];
-}
+  | { readonly kind: "node"; readonly spread?: Spreading };
 
 /** A release whose target has said what it would change. */
 export interface PreviewedRelease extends Prepared {
-  readonly placement: Exclude<Target, { kind: "spread" }> | SpreadPlacement;
+  readonly placement: Target;
   readonly previews: readonly NodePreview[];
 }

@@ -1,14 +1,6 @@
-import type { BuiltPackage } from "../../package/mod.ts";
 import type { SecretReceiver } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { PreviewedRelease } from "./release.ts";
-
-/** A service that a user deployed to a specific node ("by hand"), and that the cluster does not manage. */
-export interface HandDeployment {
-  /** The node that runs the service. Undefined means the node that the command talks to. */
-  readonly node: string | undefined;
-  readonly package: string;
-}
 
 /** One action of a plan. Only `release` is undone if the deploy fails. */
 export type Step =
@@ -27,8 +19,6 @@ export type Step =
   | { readonly kind: "install-dependencies"; readonly path: string; readonly name: string }
   /** Creates the store, which `service` needs, unless the cluster has one. */
   | { readonly kind: "found-store"; readonly service: string }
-  /** Makes the running code of a deployment by hand a kept release, to which a failed deploy can return. */
-  | { readonly kind: "adopt"; readonly built: BuiltPackage; readonly from: HandDeployment }
   /** Prepares a role for the end of all but `remaining` of its instances on the node. */
   | { readonly kind: "decommission"; readonly role: RoleEntry; readonly service: string; readonly remaining: number }
   /** Rolls the releases of one wave out together. Waves count from 0. */

@@ -1,8 +1,7 @@
-import { CellError, orElse, toCellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { CAPSID_DEFAULTS } from "../../host/sandbox/mod.ts";
 import { type BuiltPackage, packageManifest } from "../../package/mod.ts";
 import type { ServiceGuards } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { unknownGuardsWarning } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { deployedPackage } from "./deployed_package.ts";
@@ -12,16 +11,11 @@ export class InheritedGuards {
   /** The hashes of the deployed packages whose access list and sandbox could not be read. */
   readonly #unread: string[] = [];
 
-  /** With `asksOthers`, a service that is not on this node is looked up on the other nodes. */
-  constructor(private readonly context: Context, private readonly asksOthers: boolean) {}
+  constructor(private readonly context: Context) {}
 
-  /**
-   * Returns the access list and sandbox of the service's current release. Throws if a node that has the service does
-   * not answer.
-   */
+  /** Returns the access list and sandbox of the service's current release. */
   async of(service: string): Promise<ServiceGuards> {
-    const guards = await this.#on(this.context.agent, service) ??
-      (this.asksOthers ? await this.#elsewhere(service) : {});
+    const guards = await this.#read(service) ?? {};
     const hasSettings = guards.capsid !== undefined && !Bun.deepEquals(guards.capsid, CAPSID_DEFAULTS);
     const tables = [...guards.allow ? ["[cell.access]"] : [], ...hasSettings ? ["[cell.capsid]"] : []];
     if (tables.length > 0) {
@@ -44,10 +38,11 @@ export class InheritedGuards {
   }
 
   /**
-   * Returns the service's access list and sandbox on one node, or undefined if it is not deployed there from source
-   * files. If the agent cannot report them, they are read from a local copy of the package.
+   * Returns the service's access list and sandbox, or undefined if it is not deployed from source files.
+   * If the agent cannot report them, they are read from a local copy of the package.
    */
-  async #on(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
+  async #read(service: string): Promise<ServiceGuards | undefined> {
+    const { agent } = this.context;
     const known = await agent.guards(service);
     if (known) return known;
     const sha256 = await deployedPackage(agent, service);
@@ -58,27 +53,5 @@ export class InheritedGuards {
     if (manifest === undefined) this.#unread.push(sha256);
     const { allow, capsid } = manifest ?? {};
     return { ...allow && { allow }, ...capsid && { capsid } };
-  }
-
-  /**
-   * Collects the service's `[cell.access]` and `[cell.capsid]` tables from other nodes. Each table comes from the first
-   * node that has it.
-   */
-  async #elsewhere(service: string): Promise<ServiceGuards> {
-    let guards: ServiceGuards = {};
-    for (const node of (await this.context.agent.whereabouts(service)).deployedOn) {
-      try {
-        await using other = await connectToAgent({ node });
-        guards = { ...await this.#on(other, service), ...guards };
-      } catch (cause) {
-        const { code, message } = toCellError(cause);
-        const why =
-          `${service} has no cell.toml, and ${node} does not report its [cell.access] and [cell.capsid]: ${message}`;
-        // A node that refuses this node's commands will refuse the deploy too.
-        if (code === "PERMISSION_DENIED") report(this.context, "guards-unknown", service, why);
-        else throw new CellError(code, why, { cause });
-      }
-    }
-    return guards;
   }
 }

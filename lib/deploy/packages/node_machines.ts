@@ -30,12 +30,11 @@ export async function nodeMachines(
     { ...machineTarget(name, await node.machine(Object.values(programs)), programs), source: "node" },
   ];
   if (target.kind === "node") return await ask(agent, (await agent.status()).node);
-  const isKept = target.kind === "cluster";
-  const known = isKept ? (await agent.fleet()).nodes : [];
-  const conditions = isKept ? where ?? (await findKept(agent, service))?.where ?? [] : [];
+  const known = (await agent.fleet()).nodes;
+  const conditions = where ?? (await findKept(agent, service))?.where ?? [];
   const members = (await agent.members()).filter(({ id, name, region, zone }) => {
     const { labels = {}, capacity, canKeep } = known.find((one) => one.id === id) ?? {};
-    if (isKept && target.pinned !== undefined) return target.pinned.nodes.includes(id);
+    if (target.pinned !== undefined) return target.pinned.nodes.includes(id);
     const unmet = unmetCondition(conditions, withBuiltInLabels(labels, { node: name, region, zone }));
     return unmet === undefined && !(canKeep && capacity === 0);
   });

@@ -4,7 +4,7 @@ import type { BuiltPackage } from "../../package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { AppMember, KeptService, ServiceImports } from "../../service/agent_api/mod.ts";
 import type { AppScope } from "../app/mod.ts";
-import type { DeployOptions, HandDeployment, PreviewedRelease, Release, Target } from "../model/mod.ts";
+import type { DeployOptions, PreviewedRelease, Release, Target } from "../model/mod.ts";
 import { InheritedGuards } from "../packages/mod.ts";
 
 /** A deploy of one release to its target, or all services of an application. */
@@ -14,9 +14,8 @@ export type Subject = { readonly release: Release; readonly target: Target } | {
 export interface PlannedService extends PreviewedRelease {
   /** Only an application skips a service as unchanged. Deploying one service again also retries a failed start. */
   readonly action: "create" | "update" | "unchanged";
-  /** For an application's service: its state in the cluster, or else its deployment by hand. */
+  /** For an application's service: its state in the cluster. */
   readonly kept?: KeptService | undefined;
-  readonly byHand?: HandDeployment | undefined;
 }
 
 /** How an application's folder relates to what it has deployed. */

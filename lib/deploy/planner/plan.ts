@@ -51,7 +51,7 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
     },
   };
   const { scope, releases, target } = await partsOf(context, subject);
-  const guards = new InheritedGuards(context, target.kind !== "node");
+  const guards = new InheritedGuards(context);
   const read: Draft = {
     options,
     target,

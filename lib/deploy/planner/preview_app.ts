@@ -10,7 +10,7 @@ import {
 } from "../../package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
 import type { HttpSite, PortRoute, ServiceImports } from "../../service/agent_api/mod.ts";
-import { deployedMembers, findByHand, membersOf } from "../app/mod.ts";
+import { deployedMembers, membersOf } from "../app/mod.ts";
 import { callersOf, mergedChanges, outsideImports } from "../consequences/mod.ts";
 import {
   type DeployContext,
@@ -51,13 +51,12 @@ export async function previewApp(
   const services = await mapConcurrent(releases, PREVIEWS_AT_ONCE, async (prepared): Promise<PlannedService> => {
     const { service, sha256 } = prepared.built;
     const kept = fleet.find(({ name, release }) => name === service && release !== null);
-    const byHand = kept === undefined ? await findByHand(agent, service) : undefined;
     const request = { ...prepared.request, takesHostsFrom };
     const one = await previewService(context, { ...prepared, request, foundsStore }, options, outside);
     const isSame = kept?.releases[0]?.package === sha256 && mergedChanges(one.previews).length === 0 &&
       !kept.isStopped &&
       !kept.isRollingOut && !members.some((member) => member.service === service && member.isPending);
-    return { ...one, action: isSame ? "unchanged" : kept ?? byHand ? "update" : "create", kept, byHand };
+    return { ...one, action: isSame ? "unchanged" : kept ? "update" : "create", kept };
   });
   const sites = await agent.sites();
   const hasPorts = releases.some(({ built }) => publicPortsOf(built.config).length > 0);

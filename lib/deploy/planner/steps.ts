@@ -39,10 +39,9 @@ function storeSteps(changed: readonly PlannedService[]): Step[] {
   return first === undefined ? [] : [{ kind: "found-store", service: first.built.service }];
 }
 
-function preparingSteps({ source, built, byHand, placement }: PlannedService, { instances }: DeployOptions): Step[] {
-  if (byHand !== undefined) return [{ kind: "adopt", built, from: byHand }];
+function preparingSteps({ source, built, placement }: PlannedService, { instances }: DeployOptions): Step[] {
   // Zero instances only stop a role. They will return, so they are not decommissioned.
-  if (typeof source === "string" || placement.kind !== "node" || !instances) return [];
+  if (typeof source === "string" || placement.kind !== "node" || placement.spread || !instances) return [];
   return [{ kind: "decommission", role: source, service: built.service, remaining: instances }];
 }
 

@@ -1,11 +1,11 @@
-import { CellError, nameList, sum } from "../../base/mod.ts";
+import { CellError, nameList, onOption, sum } from "../../base/mod.ts";
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { fileFindings, lineOf } from "../../service/findings/mod.ts";
 import {
   type AbsentNode,
   type Context,
-  type KeptOutcome,
+  type Outcome,
   report,
   type Reporter,
   RolloutError,
@@ -13,6 +13,7 @@ import {
   TaskProgress,
 } from "../model/mod.ts";
 import { withFailureLogs } from "./failure_logs.ts";
+import { followOwn, isOwn } from "./own_service.ts";
 import {
   nodeReasonText,
   nodesIn,
@@ -54,15 +55,16 @@ export async function settleKept(context: Context, service: string): Promise<Kep
 export async function settleRelease(
   context: Context,
   answer: KeepAnswer,
-  { detach }: SettleOptions,
+  { detach, on }: SettleOptions,
   before: KeptService | null = null,
 ): Promise<KeptService | undefined> {
   const { service, release } = answer;
   const end = await endOfRollout(context, answer, detach === true);
-  await context.emit({ kind: "release-outcome", outcome: outcomeOf(answer, end.kept, end.absent, detach === true) });
+  await context.emit({ kind: "outcome", outcome: outcomeOf(answer, end.kept, end.absent, detach === true) });
   if (!detach && !isOnlyFar(end.kept)) return requireSuccess(context, answer, end, before);
   reportBundles(context, end.kept);
-  report(context, "detached", service, `${service}: release ${release} is recorded; see cell status --all`);
+  const status = `cell status${isOwn(end.kept) ? onOption(on) : " --all"}`;
+  report(context, "detached", service, `${service}: release ${release} is recorded; see ${status}`);
   return undefined;
 }
 
@@ -76,15 +78,15 @@ interface RolloutEnd {
   readonly absent: readonly AbsentNode[];
 }
 
-async function endOfRollout(
-  context: Context,
-  { service, release, warnings }: KeepAnswer,
-  isDetached: boolean,
-): Promise<RolloutEnd> {
+async function endOfRollout(context: Context, answer: KeepAnswer, isDetached: boolean): Promise<RolloutEnd> {
+  const { service, release, warnings } = answer;
   report(context, "release-warning", service, warnings);
-  const found = isDetached ? await context.agent.kept(service) : await followRollout(context, service);
-  if (found === null) throw removedError(service);
-  const kept = isDetached ? found : await withFailureLogs(found, release);
+  let kept = await context.agent.kept(service);
+  if (kept === null) kept = await followOwn(context, answer, isDetached);
+  else if (!isDetached) {
+    kept = await followRollout(context, service).then((end) => end && withFailureLogs(end, release));
+  }
+  if (kept === null) throw removedError(service);
   return { kept, absent: kept.isPinned ? [] : await absentNodes(context.agent, kept) };
 }
 
@@ -120,7 +122,7 @@ function outcomeOf(
   kept: KeptService,
   absent: readonly AbsentNode[],
   isDetached: boolean,
-): KeptOutcome {
+): Outcome {
   const { keep, wanted, up, holders, undone, releases, notes } = kept;
   return {
     ...answer,
@@ -144,7 +146,9 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
   if (undone?.release === release) {
     const log = `\nIts log: cell logs ${undone.node}/${name}`;
     throw new RolloutError(
-      `${name}: release ${release} was undone on all nodes; ${survivorText(kept)}.${resizedText(before, kept)}\n` +
+      `${name}: release ${release} was undone${isOwn(kept) ? "" : " on all nodes"}; ${survivorText(kept)}.${
+        resizedText(before, kept)
+      }\n` +
         `It failed on ${undone.node}: ${undone.reason}${log}`,
     );
   }
@@ -179,7 +183,9 @@ function assertComplete(kept: KeptService): void {
         behind.length === 0 ? "" : `, but ${how}`
       }`,
       ...lines.map((line) => `  ${line}`),
-      "The cluster goes on trying; cell status --all shows how far it is.",
+      isOwn(kept)
+        ? `${name} stays deployed: deploy it again when that is fixed, or forget it with cell rm ${name} --on ${nodes}`
+        : "The cluster goes on trying; cell status --all shows how far it is.",
     ].join("\n"),
   );
 }

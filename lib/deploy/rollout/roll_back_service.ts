@@ -1,17 +1,10 @@
 import { CellError } from "../../base/mod.ts";
 import type { DeployPreview, KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
-import type { ServiceAgent } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import { brokenCallers, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { confirmIfHarmful, type ConfirmRollback } from "./confirm_rollback.ts";
-import { requireReleases } from "./node_release.ts";
 import { attribute } from "./release_author.ts";
-
-/** A service's releases, on one node or in the cluster. */
-export interface ReleaseHistory extends Pick<KeptService, "releases" | "release" | "isRollingOut" | "copies"> {
-  readonly isKept: boolean;
-}
 
 /** A rollback that the agent has accepted. */
 export interface BegunRollback {
@@ -20,18 +13,6 @@ export interface BegunRollback {
   readonly changesHosts: boolean;
   /** Whether the earlier code goes on with copied data that a later release has written. */
   readonly meetsNewerData: boolean;
-}
-
-/** Returns a service's releases. Throws like `requireReleases`. */
-export async function releaseHistory(
-  { agent, kept }: ServiceAgent,
-  service: string,
-  on: string | undefined,
-): Promise<ReleaseHistory> {
-  if (kept !== null) return { ...kept, isKept: true };
-  const releases = await requireReleases(agent, service, on);
-  const newest = (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
-  return { releases, release: releases[0]!.number, isRollingOut: newest?.role === "candidate", isKept: false };
 }
 
 /** The options of `beginRollback`. */
@@ -46,7 +27,7 @@ interface RollbackOptions {
 export async function beginRollback(
   context: Context,
   service: string,
-  before: ReleaseHistory,
+  before: KeptService,
   { to, on, roles, confirm }: RollbackOptions,
 ): Promise<BegunRollback> {
   const { agent } = context;

@@ -1,7 +1,6 @@
 import { counted, formatPercentage, nameList, nodesText, onNode } from "../../base/mod.ts";
 import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
 import { keptFindings } from "../../service/findings/mod.ts";
-import type { ReleaseOptions } from "../model/mod.ts";
 import { nodesOf } from "../../service/agent_client/mod.ts";
 
 /** The maximum number of nodes that a line names. */
@@ -21,7 +20,7 @@ export function onNodesText(kept: KeptService, on: string | undefined): string {
 }
 
 /** Describes how a new release is rolled out. The text follows "release N" in a message. */
-export function arrivalText({ parallel, canary }: KeepRequest): string {
+export function arrivalText({ parallel, canary }: Pick<KeepRequest, "parallel" | "canary">): string {
   if (parallel) return "rolls out beside the old species";
   if (canary === undefined) return "rolls out";
   return `gets ${
@@ -107,11 +106,4 @@ function sizeOptionsOf({ keep, spread, where }: KeptService): string[] {
 /** Why a node does not run the current release: `cid: the disk is full`. */
 export function nodeReasonText({ node, state, reason }: KeptHolder): string {
   return `${node}: ${reason ?? (state === "missing" ? "it does not answer" : state)}`;
-}
-
-/** Describes how a new release takes over from the running one. */
-export function takeoverText({ parallel, canary }: ReleaseOptions): string {
-  if (parallel) return "runs beside it";
-  if (canary === undefined) return "takes over";
-  return `gets ${formatPercentage(canary)} of the calls, then takes over unless they fail`;
 }

@@ -1,7 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { type Context, type PreviewedRelease, RolloutError } from "../model/mod.ts";
-import { followRelease } from "./follow_progress.ts";
 import { settleSideRelease } from "./follow_rollout.ts";
 
 /**
@@ -9,7 +8,7 @@ import { settleSideRelease } from "./follow_rollout.ts";
  * each node on which it had replaced another release.
  */
 export async function undoRelease(context: Context, release: PreviewedRelease): Promise<string[]> {
-  const { placement, previews, built: { service, sha256 } } = release;
+  const { previews, built: { service, sha256 } } = release;
   // A deploy that has only changed the number of instances has no release of its own to undo.
   const replacing = previews.filter(({ preview }) =>
     !preview.isNew && preview.changes.some(({ key }) => key === "package" || key.startsWith("env."))
@@ -20,7 +19,7 @@ export async function undoRelease(context: Context, release: PreviewedRelease): 
       await using other = node === undefined ? undefined : await connectToAgent({ node });
       const there = { ...context, agent: other ?? context.agent };
       const answer = await there.agent.undoRelease(service, sha256);
-      await (placement.kind === "cluster" ? settleSideRelease(there, answer) : followRelease(there, answer, node));
+      await settleSideRelease(there, answer);
       return `the deploy was undone${where}, and release ${answer.again} runs again`;
     } catch (error) {
       if (!(error instanceof CellError || error instanceof RolloutError)) throw error;

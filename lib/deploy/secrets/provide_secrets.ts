@@ -1,6 +1,5 @@
-import { findKept } from "../../service/agent_client/mod.ts";
 import type { Context, Step } from "../model/mod.ts";
-import { attribute, followProgress, settleSideRelease } from "../rollout/mod.ts";
+import { attribute, settleSideRelease } from "../rollout/mod.ts";
 
 /**
  * Gives services their generated secrets. A running service gets a release with them first, as from `cell secret set`.
@@ -16,8 +15,5 @@ export async function provideSecrets(
     await agent.setWaitingApp(service, app);
     await attribute(context, answers.find((answer) => answer.service === service) ?? { service });
   }
-  for (const answer of answers) {
-    if (await findKept(agent, answer.service) === null) await followProgress(context, answer.service);
-    else await settleSideRelease(context, answer);
-  }
+  for (const answer of answers) await settleSideRelease(context, answer);
 }

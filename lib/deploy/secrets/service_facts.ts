@@ -3,7 +3,7 @@ import { fullName, SECOND } from "../../base/mod.ts";
 import { programSettings } from "../../package/mod.ts";
 import type { AppMember, SecretHolder } from "../../service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, askNodes, findKept } from "../../service/agent_client/mod.ts";
-import { type AppScope, findByHand, findFiles } from "../app/mod.ts";
+import { type AppScope, findFiles } from "../app/mod.ts";
 import type { ServiceFacts } from "./choose_origin.ts";
 
 /** Longer than an agent waits for a backup. */
@@ -38,8 +38,8 @@ async function stateOf(
   members: readonly AppMember[],
 ): Promise<ServiceFacts["state"]> {
   if ((await findKept(agent, service))?.releases.length) return "deployed";
-  const byHand = await findByHand(agent, service);
-  if (byHand !== undefined) return byHand.node === undefined ? "deployed" : "elsewhere";
+  if ((await agent.releases(service)).length > 0) return "deployed";
+  if ((await agent.whereabouts(service)).deployedOn.length > 0) return "elsewhere";
   return members.some((member) => member.service === service) ? "removed" : "new";
 }
 

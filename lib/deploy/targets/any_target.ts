@@ -12,6 +12,7 @@ import { withBackupKey } from "./backup_key.ts";
 import { previewInCluster, releaseInCluster } from "./cluster_target.ts";
 import { previewOnNode, releaseOnNode } from "./node_target.ts";
 import { keepingGuards } from "./role_guards.ts";
+import { settleRole } from "./role_target.ts";
 import { previewSpread, releaseSpread } from "./spread_target.ts";
 
 /** Uploads a package to the agents of the target, and asks them what would change. Throws if they would refuse it. */
@@ -31,26 +32,23 @@ function previewOn(
   prepared: Prepared,
   options: DeployOptions,
 ): Promise<PreviewedRelease> {
-  switch (target.kind) {
-    case "node":
-      return previewOnNode(context, prepared, options);
-    case "spread":
-      return previewSpread(context, target, prepared, options);
-    case "cluster":
-      return previewInCluster(context, target.pinned, prepared, options);
-  }
+  if (target.kind === "cluster") return previewInCluster(context, target.pinned, prepared, options);
+  const { spread } = target;
+  return spread ? previewSpread(context, spread, prepared, options) : previewOnNode(context, prepared, options);
 }
 
 /** Rolls a release out, and follows it unless it is detached. Throws if it fails. */
-export function applyRelease(context: DeployContext, release: PreviewedRelease, options: DeployOptions): Promise<void> {
-  switch (release.placement.kind) {
-    case "node":
-      return releaseOnNode(context, release, options);
-    case "spread":
-      return releaseSpread(context, release.placement, release, options);
-    case "cluster":
-      return releaseWithBackup(context, release, options);
-  }
+export async function applyRelease(
+  context: DeployContext,
+  release: PreviewedRelease,
+  options: DeployOptions,
+): Promise<void> {
+  const { source, built, placement } = release;
+  if (placement.kind === "cluster") return await releaseWithBackup(context, release, options);
+  const { spread } = placement;
+  const up =
+    await (spread ? releaseSpread(context, spread, release, options) : releaseOnNode(context, release, options));
+  await settleRole(context, source, built.service, up);
 }
 
 async function releaseWithBackup(

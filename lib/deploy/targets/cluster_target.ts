@@ -13,7 +13,6 @@ import {
   warnOfNodes,
   warnOfNoOffer,
   warnOfSeparateFiles,
-  warnOfTakeoverLosses,
   warnOfUnmigratedFiles,
   withScalingWarnings,
 } from "../consequences/mod.ts";
@@ -33,7 +32,8 @@ import { checkStage } from "../stage/mod.ts";
 import { assertKeyCanBeShown } from "./backup_key.ts";
 import { provideStore } from "./data_store.ts";
 import { isLocalAgent } from "./node_target.ts";
-import { ableMembers, assertAgentReads } from "./unfit_nodes.ts";
+import { checkOwnDeployments } from "./own_deployments.ts";
+import { assertAgentReads, assertSomeFit } from "./unfit_nodes.ts";
 
 const ADVICE = "--parallel keeps the old species beside it, --force replaces it anyway";
 
@@ -61,24 +61,18 @@ export async function previewInCluster(
     );
   }
   const before = await findKept(agent, service);
+  if (pinned === undefined && !before?.release) await checkOwnDeployments(context, prepared, before);
   await checkStage(context, request.package, before);
   await assertKeyCanBeShown(context, built);
   await assertAgentReads(agent, request);
   const alive = (await agent.members()).filter(({ state }) => state === "alive");
   // The agent refuses a pinned service that one of its nodes cannot run.
-  if (pinned === undefined) await ableMembers(context, alive, request);
+  if (pinned === undefined) await assertSomeFit(context, alive, request);
   const preview = await sendAndPreview(context, prepared, request, options, before).catch((error: unknown) => {
     if (!prepared.foundsStore || before !== null || !hasReason(error, "no-store")) throw error;
     return previewBeforeStore(context, request);
   });
   if (before?.copies !== undefined && !built.hasConfig) throw noConfigError(service);
-  if (before === null && pinned === undefined) {
-    if (options.dryRun && !preview.isNew) {
-      report(context, "would-adopt", service, `${service} would be taken over from a deployment by hand`);
-    }
-    const { allow, capsid } = packageManifest(request.package);
-    await warnOfTakeoverLosses(context, request, { ...allow && { allow }, ...capsid && { capsid } });
-  }
   return { ...prepared, request, placement: { kind: "cluster", ...pinned && { pinned } }, previews: [{ preview }] };
 }
 
@@ -135,7 +129,7 @@ export async function releaseInCluster(
     changes: mergedChanges(previews),
   };
   await attribute(context, answer, author);
-  context.emit({ kind: "cluster-accepted", answer, request });
+  context.emit({ kind: "accepted", answer, request });
   if (options.keep === undefined && request.keep !== undefined && before !== null && before.keep !== request.keep) {
     const text = `${service}: keep goes from ${before.keep} to ${request.keep}, as cell.toml says`;
     report(context, "keep-changed", service, text);
@@ -161,7 +155,7 @@ export async function releaseInCluster(
   await warnOfNodes(context, service, nodesIn(kept, "up"));
   if (!kept.isStopped) await reportOnRunning(context, release, answer, before, kept);
   if (kept.isPinned) await warnOfNoOffer(context, service, release.built.config);
-  await context.emit({ kind: "up-in-cluster", answer, kept });
+  await context.emit({ kind: "up", answer, kept });
 }
 
 /** Reports what is known only once a release runs on all its nodes. */

@@ -34,7 +34,9 @@ export async function connectToDestination(
       return { agent, on, target: { kind: "cluster" } };
     }
     const { source } = release;
-    if (typeof source !== "string") return { agent, on, target: await roleTarget(context, source, name, options) };
+    if (typeof source !== "string") {
+      return { agent, on, target: await roleTarget({ ...context, agent }, source, name, options) };
+    }
     if (config.cluster !== undefined) {
       report(
         context,

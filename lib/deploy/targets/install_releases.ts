@@ -1,9 +1,9 @@
 import { packageSchema, readArchive } from "../../package/mod.ts";
 import type { DeployAnswer, DeployPreview, InstallRequest } from "../../service/agent_api/mod.ts";
-import { reportChanges } from "../consequences/mod.ts";
+import { reportChanges, warnOfPorts } from "../consequences/mod.ts";
 import type { Context, ReleaseOptions } from "../model/mod.ts";
-import { attribute } from "../rollout/mod.ts";
-import { followAnswer, isLocalAgent, reportUp } from "./node_target.ts";
+import { attribute, settleSideRelease } from "../rollout/mod.ts";
+import { isLocalAgent, reportAnswer } from "./node_target.ts";
 
 /**
  * Deploys packages from the registry to one node. The registry has planned them, and the agent takes all or none.
@@ -29,11 +29,12 @@ export async function installReleases(
   const answers = await agent.install(requests);
   for (const answer of answers) await attribute(context, answer);
   for (const [index, answer] of answers.entries()) {
-    // Following the progress of an unchanged service would report an earlier release's failure.
     if (answer.action === "unchanged") continue;
-    const parallel = requests[index]!.parallel ? { parallel: true } as const : {};
-    const last = await followAnswer(context, answer, "deploy", { ...options, ...parallel });
-    await reportUp(context, answer, last?.up ?? 0);
+    const accepted = reportAnswer(context, answer, { ...options, ...requests[index]!.parallel && { parallel: true } });
+    if (options.detach) continue;
+    const kept = await settleSideRelease(context, accepted);
+    if (answer.action === "swapping") await warnOfPorts(context, answer.service);
+    await context.emit({ kind: "up", answer: accepted, kept });
   }
   return { previews, answers };
 }

@@ -1,25 +1,70 @@
-import { UsageError } from "../../base/mod.ts";
-import { connectToAgent } from "../../service/agent_client/mod.ts";
+import { pollWithin, SECOND, UsageError } from "../../base/mod.ts";
+import type { Member } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import { type DeployOptions, type DeploySource, report, type Reporter, type Target } from "../model/mod.ts";
+import {
+  type Context,
+  type DeployOptions,
+  type DeploySource,
+  report,
+  type Reporter,
+  type Share,
+  type Target,
+} from "../model/mod.ts";
+import { spread } from "./spread_placement.ts";
+
+/** The time for a suspect node to show that it lives. One missed probe, as in a restart, must not cost it its share. */
+const REFUTATION_MS_MAX = 2 * SECOND;
 
 /**
  * Returns the nodes of a role: one, or all with a share each. Runs the role's `admit` hook, which throws before any
  * change if the role cannot be deployed from this node.
  */
 export async function roleTarget(
-  context: Reporter,
+  context: Pick<Context, "agent" | "emit">,
   role: RoleEntry,
   name: string,
-  { spread, instances, on, detach }: DeployOptions,
+  options: DeployOptions,
 ): Promise<Target> {
-  if (spread !== undefined && !instances) {
-    throw new UsageError("--spread: how many? Give --instances COUNT, at least 1");
+  const { spread: by, instances = 0, minReplicas = 0, on, detach } = options;
+  if (by !== undefined && instances < Math.max(1, minReplicas)) {
+    throw new UsageError(`--spread: how many? Give --instances COUNT, at least ${Math.max(1, minReplicas)}`);
   }
   // The hook checks this node and not that of `--on`, and `--detach` must not wait for it.
-  const isNeededHere = on === undefined && !detach && instances !== 0 && await role.admit?.(name) === true;
-  const isSpread = spread !== undefined || (on === undefined && await isSpreadByItself(context, role, instances));
-  return isSpread ? { kind: "spread", by: spread ?? "node", replicas: instances!, isNeededHere } : { kind: "node" };
+  const isNeededHere = on === undefined && !detach && options.instances !== 0 && await role.admit?.(name) === true;
+  if (by === undefined && (on !== undefined || !role.isSpread || instances < 2)) return { kind: "node" };
+  const members = await pollWithin(
+    REFUTATION_MS_MAX,
+    () => context.agent.members(),
+    (all) => all.every(({ state }) => state !== "suspect"),
+  );
+  const alive = members.filter(({ state }) => state === "alive");
+  if (by === undefined && alive.length < 2) return { kind: "node" };
+  if (by === undefined && alive.length < instances) {
+    const text = `there are ${alive.length} nodes for ${instances} instances: some share one`;
+    report(context, "instances-share-node", name, text);
+  }
+  const away = members.filter(({ state }) => state === "suspect" || state === "failed");
+  report(context, "node-absent", name, away.map((member) => `${member.name} is ${member.state}, and gets no instance`));
+  const shares = sharesOf(alive, options);
+  // The instances on other nodes wait for the files that the role has on this one.
+  if (isNeededHere && !shares.some(({ member }) => member.isSelf)) {
+    shares.push({ ...shares.pop()!, member: alive.find(({ isSelf }) => isSelf)! });
+  }
+  return { kind: "node", spread: { shares, away } };
+}
+
+/** Computes each node's share. The bounds are distributed like the instances, so that each node's stay consistent. */
+function sharesOf(members: readonly Member[], options: DeployOptions): Share[] {
+  const { spread: by = "node", instances, minReplicas, maxReplicas } = options;
+  return members.map((member, index): Share => {
+    const shareOf = (count: number): number => spread(members, by, count)[index]!;
+    const counts = {
+      replicas: shareOf(instances!),
+      ...minReplicas !== undefined && { minReplicas: shareOf(minReplicas) },
+      ...maxReplicas !== undefined && { maxReplicas: shareOf(maxReplicas) },
+    };
+    return { member, counts };
+  }).filter(({ counts }) => counts.replicas !== 0);
 }
 
 /** Runs a role's `settle` hook after its deploy, and reports the warnings that the hook returns. */
@@ -31,16 +76,4 @@ export async function settleRole(
 ): Promise<void> {
   if (typeof source === "string" || source.settle === undefined || instances === 0) return;
   report(context, "role-warning", service, await source.settle(service, instances));
-}
-
-/** Whether a role's instances are spread over several nodes even without `--spread`. That requires other live nodes. */
-async function isSpreadByItself(context: Reporter, role: RoleEntry, instances = 1): Promise<boolean> {
-  if (role.isSpread !== true || instances < 2) return false;
-  await using agent = await connectToAgent();
-  const alive = (await agent.members()).filter(({ state }) => state === "alive").length;
-  if (alive > 1 && alive < instances) {
-    const text = `there are ${alive} nodes for ${instances} instances: some share one`;
-    report(context, "instances-share-node", role.name, text);
-  }
-  return alive > 1;
 }

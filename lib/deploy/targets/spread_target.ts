@@ -1,167 +1,92 @@
-import { CellError, mapConcurrent, nameList, sum } from "../../base/mod.ts";
-import type { Change } from "../../schema/mod.ts";
-import type { Member, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
-import { type AgentClient, askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
-import {
-  mergedChanges,
-  reportIfUnvisited,
-  warnOfBareNodes,
-  warnOfNodes,
-  withScalingWarnings,
-} from "../consequences/mod.ts";
+/** Deploys a role to several nodes, by one deploy for each node's share of the instances. */
+import { amended, compareText, mapConcurrent, nameList, sum, toCellError } from "../../base/mod.ts";
+import { connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
 import {
   type Context,
+  type Outcome,
   type Prepared,
   type PreviewedRelease,
   type ReleaseOptions,
   report,
-  type Share,
-  type ShareOutcome,
+  RolloutError,
   type Spreading,
-  type SpreadPlacement,
-  TaskProgress,
 } from "../model/mod.ts";
-import { deployPackage, previewPackage, sendPackage } from "../packages/mod.ts";
-import { attribute, authorOf, progressText } from "../rollout/mod.ts";
-import { settleRole } from "./role_target.ts";
-import { assertAll, assertNoneSkipped } from "./spread_outcome.ts";
-import { placeShares } from "./spread_shares.ts";
+import { previewOnNode, releaseOnNode } from "./node_target.ts";
 
-/** Previews a release on each node with a share. Only a dry run throws a node's error, which recurs in the release. */
+/** Previews a release on each node with a share. Throws the first refusal, before any node has changed. */
 export async function previewSpread(
   context: Context,
-  spreading: Spreading,
+  spread: Spreading,
   prepared: Prepared,
   options: ReleaseOptions,
 ): Promise<PreviewedRelease> {
-  const { built, request } = prepared;
-  const { service } = built;
-  const { shares, away } = await placeShares(context, spreading, request);
-  report(context, "sending", service, `sending ${service} to ${nameList(shares.map(({ member }) => member.name))}`);
-  const emit = options.dryRun ? context.emit : () => {};
-  const answers = (await mapConcurrent(shares, NODES_AT_ONCE_MAX, async (share) => {
-    try {
-      await using agent = await connectToAgent({ node: share.member.id });
-      await sendPackage(agent, built);
-      const preview = await previewPackage({ ...context, agent, emit }, requestFor(request, share), options);
-      return [{ member: share.member, preview }];
-    } catch (error) {
-      if (options.dryRun || !(error instanceof CellError)) throw error;
-      return [];
-    }
-  })).flat();
-  const previews = answers.map(({ member, preview }) => ({ node: member.name, preview }));
-  await warnOfBareNodes(context, request, previews.filter(({ preview }) => preview.isNew).map(({ node }) => node));
-  const previewed = answers.map(({ member }) => member.id);
-  return { ...prepared, placement: { kind: "spread", shares, away, previewed }, previews };
-}
-
-/** Deploys each node's share. If one node fails it throws, and the others keep the release. */
-export async function releaseSpread(
-  context: Context,
-  placement: SpreadPlacement,
-  release: PreviewedRelease,
-  options: ReleaseOptions,
-): Promise<void> {
-  const { source, previews, built: { service, species, sha256 } } = release;
-  const { shares, away } = placement;
-  const nodes = await deployShares(withoutRepeatedBreaks(context), placement, release, options);
-  const skipped = away.map(({ name, id, state }) => ({ node: name, nodeId: id, reason: state }));
-  const outcome = { service, species, package: sha256, nodes, skipped, changes: mergedChanges(previews) };
-  await context.emit({ kind: "spread-outcome", outcome });
-  await warnOfNodes(context, service, nodes.filter(({ error }) => error === null));
-  assertAll(service, nodes);
-  const others = await nodesWithout(context.agent, service, shares);
-  if (others.length > 0) context.emit({ kind: "outside-spread", service, nodes: others });
-  if (!options.detach) await settleRole(context, source, service, sum(shares.map(({ replicas }) => replicas)));
-  assertNoneSkipped(service, nodes, away.map(({ name }) => name));
-  if (!options.detach && nodes.some(({ action }) => action === "swapping")) await reportIfUnvisited(context, release);
-}
-
-/** Deploys on a few nodes at a time, as one task. */
-async function deployShares(
-  context: Context,
-  { shares, previewed }: SpreadPlacement,
-  { built, source, request: whole }: Prepared,
-  options: ReleaseOptions,
-): Promise<ShareOutcome[]> {
-  const author = await authorOf(source);
-  const { service } = built;
-  using progress = new TaskProgress(context);
-  let done = 0;
-  return await mapConcurrent(shares, NODES_AT_ONCE_MAX, async (share) => {
-    const { member: { id, name, region, zone }, replicas } = share;
-    const tell = (text: string): void => progress.update(`${done} of ${shares.length} nodes done; ${name}: ${text}`);
-    const unknown = { release: null, action: null, up: null, error: null, oldRelease: null };
-    const outcome: ShareOutcome = { node: name, nodeId: id, region, zone, replicas, ...unknown };
+  const previews = await mapConcurrent(spread.shares, NODES_AT_ONCE_MAX, async ({ member: { id, name }, counts }) => {
     try {
       await using agent = await connectToAgent({ node: id });
-      const there = { ...context, agent };
-      if (!previewed.includes(id)) await sendPackage(agent, built);
-      const request = requestFor(whole, share);
-      const deploy = () => deployPackage(there, request, options);
-      // Report the scaling warnings of the first node only, since all nodes get the same scaling rules.
-      const answer = await (share === shares[0] ? withScalingWarnings(there, request, name, deploy) : deploy());
-      await attribute(there, answer, author);
-      if (!previewed.includes(id)) {
-        const text = `${name} has taken the release, and did not say what it changes`;
-        report(context, "released-without-preview", service, text);
-      }
-      outcome.release = answer.release;
-      outcome.action = answer.action;
-      if (!options.detach) outcome.up = await settle(agent, answer.service, tell);
-    } catch (error) {
-      if (!(error instanceof CellError)) throw error;
-      outcome.error = { code: error.code, message: error.message };
-      outcome.oldRelease = await oldReleaseOn(share.member, service, outcome.release);
+      const share = { ...prepared, request: { ...prepared.request, ...counts } };
+      const { previews: [only] } = await previewOnNode({ ...context, agent }, share, { ...options, on: name });
+      return { node: name, preview: only!.preview };
+    } catch (thrown) {
+      const error = toCellError(thrown);
+      throw amended(error, { message: `${name}: ${error.message}` });
     }
-    done++;
-    return outcome;
   });
-}
-
-/** Returns a context that emits each breaking change once, since every node reports the same ones. */
-function withoutRepeatedBreaks(context: Context): Context {
-  const seen = new Set<string>();
-  const isNew = ({ path, message }: Change): boolean => seen.size < seen.add(`${path}: ${message}`).size;
-  return {
-    ...context,
-    emit: (event) =>
-      context.emit(event.kind === "breaking-changes" ? { ...event, changes: event.changes.filter(isNew) } : event),
-  };
+  return { ...prepared, placement: { kind: "node", spread }, previews };
 }
 
 /**
- * Returns the release that still serves calls on a node where the release `failed` did not start. Null if there is
- * none, or if the node does not answer.
+ * Deploys each node's share, and emits one outcome. Returns the number of instances that are up. If one node fails it
+ * throws, and the others keep the release.
  */
-async function oldReleaseOn(member: Member, service: string, failed: number | null): Promise<number | null> {
-  const [answer] = await askNodes([member], (agent) => agent.status());
-  const found = answer?.value?.services.find(({ name, up, state }) => name === service && (up > 0 || state === "idle"));
-  return found?.releases.findLast(({ role, number }) => role === "active" && number !== failed)?.number ?? null;
-}
-
-function requestFor(request: ScaledDeployRequest, { replicas, minReplicas, maxReplicas }: Share): ScaledDeployRequest {
-  return {
-    ...request,
-    replicas,
-    ...(minReplicas === undefined ? {} : { minReplicas }),
-    ...(maxReplicas === undefined ? {} : { maxReplicas }),
-  };
-}
-
-async function settle(agent: AgentClient, service: string, tell: (text: string) => void): Promise<number> {
-  let up = 0;
-  for await (const progress of agent.follow(service)) {
-    up = progress.up;
-    if (progress.phase !== "settled") tell(progressText(service, progress));
+export async function releaseSpread(
+  context: Context,
+  { shares, away }: Spreading,
+  release: PreviewedRelease,
+  options: ReleaseOptions,
+): Promise<number> {
+  const { service } = release.built;
+  const outcomes: Outcome[] = [];
+  const failures = away.map(({ name, id, state }) => ({ node: name, nodeId: id, reason: state as string }));
+  const counts = await mapConcurrent(shares, NODES_AT_ONCE_MAX, async ({ member: { id, name }, counts }) => {
+    const emit: Context["emit"] = (event) => {
+      if (event.kind === "outcome") outcomes.push(event.outcome);
+      else if (event.kind !== "accepted") return context.emit(event.kind === "up" ? { ...event, on: name } : event);
+    };
+    try {
+      await using agent = await connectToAgent({ node: id });
+      const share = { ...release, request: { ...release.request, ...counts } };
+      return await releaseOnNode({ ...context, agent, emit }, share, { ...options, on: name });
+    } catch (error) {
+      failures.push({ node: name, nodeId: id, reason: toCellError(error).message });
+      return 0;
+    }
+  });
+  if (outcomes.length > 0) await context.emit({ kind: "outcome", outcome: { ...merged(outcomes), skipped: failures } });
+  const others = (await context.agent.discover(service))
+    .filter(({ nodeId }) => !shares.some(({ member }) => member.id === nodeId)).map(({ node }) => node);
+  if (others.length > 0) {
+    const text = `${service} also runs on ${nameList([...new Set(others)])}, which this deploy does not include`;
+    report(context, "also-deployed-elsewhere", service, `${text}: cell rm ${service} --on NODE`);
   }
-  return up;
+  // A node that is away returns with the release that it had.
+  const isReplaced = outcomes.some(({ action }) => action === "swapping");
+  const behind = isReplaced ? failures : failures.slice(away.length);
+  if (behind.length === 0) return sum(counts);
+  const headline = `${service} lacks its new release on ${nameList(behind.map(({ node }) => node))}. ` +
+    "Deploy it again when that is fixed: nodes that are up to date do not change";
+  throw new RolloutError([headline, ...behind.map(({ node, reason }) => `  ${node}: ${reason}`)].join("\n"));
 }
 
-/** Returns the nodes that run the service but have no share in this deploy, and so stay unchanged. */
-async function nodesWithout(agent: AgentClient, service: string, shares: readonly Share[]): Promise<string[]> {
-  const found = await agent.discover(service);
-  const given = new Set(shares.map(({ member }) => member.id));
-  return [...new Set(found.filter(({ nodeId }) => !given.has(nodeId)).map(({ node }) => node))];
+/** Adds the nodes' outcomes up. Each node numbers its releases, so the release is that of one that has changed. */
+function merged(outcomes: readonly Outcome[]): Outcome {
+  const total = (field: "keep" | "wanted" | "up"): number => sum(outcomes.map((one) => Number(one[field])));
+  const first = outcomes.find(({ action }) => action !== "unchanged") ?? outcomes[0]!;
+  return {
+    ...first,
+    keep: total("keep"),
+    wanted: total("wanted"),
+    up: first.up === null ? null : total("up"),
+    nodes: outcomes.flatMap(({ nodes }) => nodes).sort((a, b) => compareText(a.node, b.node)),
+    undone: outcomes.find(({ undone }) => undone)?.undone ?? null,
+  };
 }

@@ -4,18 +4,15 @@ import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
 import { type AgentClient, askNodes } from "../../service/agent_client/mod.ts";
 import { report, type Reporter } from "../model/mod.ts";
 
-/**
- * Returns the members whose machines can run a package, and reports why the others cannot. A node that does
- * not answer is included, so that the deploy reports it. Throws FAILED_PRECONDITION if no member is left.
- */
-export async function ableMembers(
+/** Reports why members cannot run a package. Throws FAILED_PRECONDITION if all of them say so. */
+export async function assertSomeFit(
   context: Reporter,
   members: readonly Member[],
   request: DeployRequest,
-): Promise<Member[]> {
+): Promise<void> {
   const manifest = packageManifest(request.package);
   const conditions = conditionsOfPackage(manifest, request.env);
-  if (conditions.length === 0) return [...members];
+  if (conditions.length === 0) return;
   const answers = await askNodes(members, async (agent) => {
     const reason = await agent.unfitFor(conditions, request.env === undefined ? request.service : undefined);
     // An older agent has no words for a later version's condition, and would only quote it.
@@ -31,7 +28,6 @@ export async function ableMembers(
   for (const { node, reason } of unfit) {
     report(context, "node-unfit", request.service, `${node} gets no replica: it ${reason}`);
   }
-  return answers.filter(({ value }) => !value).map(({ member }) => member);
 }
 
 /** Throws FAILED_PRECONDITION if the agent that is to run or record a release is too old for its package. */

@@ -49,6 +49,8 @@ export class FakeCluster implements AsyncDisposable {
   checkout = "shop";
   isLocked = false;
   readonly #before = new Map<string, string | undefined>();
+  /** The services that were deployed to the node, and not to the cluster. */
+  readonly #own = new Set<string>();
   readonly #place = new TestHome();
 
   readonly context: DeployContext = {
@@ -119,8 +121,13 @@ export class FakeCluster implements AsyncDisposable {
       scaling: async () => null,
       status: async () => ({
         node: "ann",
-        services: [...this.running.keys()].map((name) => ({ name, releases: [{ number: 1, role: "active" }] })),
+        services: [...this.running.keys()].map((name) => ({
+          name,
+          state: "up",
+          releases: [{ number: 1, role: "active" }],
+        })),
       }),
+      cluster: async () => ({ nodeId: "ann" }),
       whereabouts: async (name: string) => ({
         absence: null,
         deployedOn: [],
@@ -142,7 +149,10 @@ export class FakeCluster implements AsyncDisposable {
       gap: async () => null,
       portNews: async () => null,
       look: async () => this.reports.length > 1 ? this.reports.shift() : this.reports[0] ?? [],
-      deployScaled: async (request: DeployRequest) => this.#run("deploy", request.service, request.package),
+      deployScaled: async (request: DeployRequest) => {
+        this.#own.add(request.service);
+        return this.#run("deploy", request.service, request.package);
+      },
       previewKeep: preview,
       previewDeploy: preview,
       previewRollback: async (service: string) => ({
@@ -199,7 +209,7 @@ export class FakeCluster implements AsyncDisposable {
 
   #kept(name: string): Partial<KeptService> | null {
     const id = this.running.get(name);
-    if (id === undefined) return null;
+    if (id === undefined || this.#own.has(name)) return null;
     const releases = [{ id, package: id } as KeptRelease];
     const isStopped = this.stopped.has(name);
     return {

@@ -14,9 +14,7 @@ export class HeldResults {
   }
 
   readonly emit: Reporter["emit"] = (event) => {
-    const isHeld = event.kind === "up-on-node" || event.kind === "up-in-cluster"
-      ? this.#waiting.includes(event.answer.service)
-      : "outcome" in event;
+    const isHeld = event.kind === "up" ? this.#waiting.includes(event.answer.service) : event.kind === "outcome";
     return isHeld ? void this.#held.push(event) : this.next(event);
   };
 
@@ -29,8 +27,8 @@ export class HeldResults {
 }
 
 function corrected(event: DeployEvent, findings: readonly KnownFinding[]): DeployEvent {
-  if ("outcome" in event) return { ...event, outcome: { ...event.outcome, findings } } as DeployEvent;
-  if (event.kind !== "up-on-node" && event.kind !== "up-in-cluster") return event;
+  if (event.kind === "outcome") return { ...event, outcome: { ...event.outcome, findings } };
+  if (event.kind !== "up") return event;
   const isCrashing = findings.some(({ code, service }) =>
     code === "keeps-crashing" && service === event.answer.service
   );

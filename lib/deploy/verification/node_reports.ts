@@ -22,10 +22,8 @@ export interface NodeReports {
 
 /** The place of a release. */
 export function servicePlaceOf({ built: { service }, placement }: PreviewedRelease): ServicePlace {
-  return {
-    service,
-    where: placement.kind === "spread" ? placement.shares.map(({ member }) => member.id) : placement.kind,
-  };
+  const shares = placement.kind === "node" ? placement.spread?.shares : undefined;
+  return { service, where: shares?.map(({ member }) => member.id) ?? placement.kind };
 }
 
 /** The nodes to ask: those that run a service, or all that have it. */

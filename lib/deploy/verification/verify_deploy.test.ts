@@ -28,8 +28,8 @@ test("a new worker is watched until it crashes again, and is not called up", asy
   const text = "jobs keeps crashing, 3 times since the deploy began. jobs@1: exited with code 1\n  no queue\n" +
     "Its log: cell logs jobs";
   expect(cluster.events.slice(-4)).toMatchObject([
-    { kind: "up-on-node", isCrashing: true },
-    { kind: "node-outcome", outcome: { findings: [{ code: "keeps-crashing", service: "jobs" }] } },
+    { kind: "outcome", outcome: { findings: [{ code: "keeps-crashing", service: "jobs" }] } },
+    { kind: "up", isCrashing: true },
     { kind: "finding", code: "keeps-crashing", text },
     { kind: "step-ended" },
   ]);

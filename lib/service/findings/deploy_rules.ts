@@ -52,7 +52,6 @@ export const DEPLOY_RULES = {
   "count-follows-load": note("Fix the number of instances with `cell scale`."),
   "database-kept": warning("Rename the packed database to use it instead of the node's."),
   "files-discarded": question("Save the files with `cell exec`, and add their folder to `volumes`."),
-  "files-elsewhere": warning("Run the service on the node that has its files."),
   "files-found": warning("Move the earlier service's folder away to start empty."),
   "no-backup": note("Start the cluster's backup with `cell backup --to`."),
   "files-left-behind": warning("Copy what you need from the folder that stays behind."),
@@ -75,7 +74,6 @@ export const DEPLOY_RULES = {
   "starts-empty": note("Bring data in with `cell data push` if the service needs some."),
   "starts-filled": note("Bring newer data in with `cell data push`."),
   "starts-stopped": warning("Run `cell stop` afterwards if the service should stay stopped."),
-  "starts-without-variables": warning("Give the variables with `--env` and `cell secret set`."),
   "trial-unvisited": note("Make the trial longer with `--observe`."),
   "volume-dropped": question("Put the folder back into `volumes` to go on using its files."),
   "variables-unreadable": question("Deploy from a node that runs the service, to keep its variables."),
@@ -88,7 +86,6 @@ export const DEPLOY_RULES = {
   "keep-changed": note("Change `keep` in `cell.toml` if the former number was right."),
   "node-unfit": note("Give the node what it lacks if it should run the service."),
   "owner-not-public": warning("Bring the service to a public node with `cell move`."),
-  "released-without-preview": warning("Check the service on that node with `cell ps`."),
   "role-warning": warning("Check the role's instances with `cell ps`."),
   "sending": detail("Wait for the image to arrive."),
   "stay-up-overridden": note("Remove the key that wins over `stay_up`."),
@@ -96,8 +93,6 @@ export const DEPLOY_RULES = {
   "store-founding": note("Wait for the store, which decides who owns the data."),
   "store-fragile": warning("Give the store three members on three nodes."),
   "store-unavailable": warning("Repair the store: `cell consensus status` says how."),
-  "would-adopt": note("Check that the cluster should take the service over."),
-  "would-swap": note("Deploy without `--dry-run` to replace the running release."),
 
   // Stages
   "stage-finds-files": warning("Remove the stage with `--delete-data` first to start it empty."),
@@ -107,14 +102,12 @@ export const DEPLOY_RULES = {
   "data-not-rewound": note("Restore the data from its backup if the older code cannot read it."),
   "awaits-bundle": note("Carry the change to the node with `cell bundle export`."),
   "detached": note("Follow the roll-out with `cell status --all`."),
-  "left-after-failure": note("Repair the error, and deploy again."),
   "node-absent": note("Bring the node back, which then follows by itself."),
   "release-warning": warning("Check that the release does what you want."),
   "species-still-called": warning("Run `cell rollback SERVICE` if the callers still need it."),
   "crashed": warning("Repair the error in `cell logs SERVICE`."),
 
   // Applications
-  "adopted": note("Check the service's nodes with `cell status --all`."),
   "app-unnamed": warning("Write `[app] name`, so that the folder's name does not matter."),
   "generated-secret": note("Set the secret before the deploy to choose its value."),
   "generated-secret-unfit": warning("Set a fitting value with `cell secret set`."),

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { progressText } from "../../lib/deploy/rollout/mod.ts";
+import { progressText } from "./follow_progress.ts";
 
 test("progress is one line that says how far it is and what has happened", () => {
   const text = progressText("hello", { phase: "starting", up: 1, wanted: 3, message: "hello@1 is up" });
