@@ -27,7 +27,7 @@
  *     sim/      the deterministic simulator: virtual time, machines and a lossy network
  */
 export { Deadline } from "./deadline.ts";
-export { FAR_RTT_MS, hasPathChanged, isFar, isSlowPath, pathTimeoutMs, PathTimer, RTT_MS_MAX } from "./path_timeout.ts";
+export { hasPathChanged, isFar, isSlowPath, pathTimeoutMs, PathTimer, RTT_MS_MAX } from "./path_timeout.ts";
 export { RoundTripTable } from "./round_trip_table.ts";
 export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name_error.ts";

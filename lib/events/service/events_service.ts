@@ -140,7 +140,8 @@ export class EventsService implements EventsApi {
   async *offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void> {
     const { signal, caller: { pid } } = currentCall()!;
     if (pid === undefined || parseInstanceId(instance)?.service !== service) {
-      throw invalid(
+      throw new CellError(
+        "INVALID_ARGUMENT",
         `offering events: ${instance.slice(0, 128)} is no instance of ${service.slice(0, 128)} on this node`,
       );
     }
@@ -266,10 +267,6 @@ export class EventsService implements EventsApi {
 function inCallerStage<Event extends OutgoingEvent>(events: Event[]): Event[] {
   const stage = stageOfPeer(currentCall()?.peer)?.name;
   return stage === undefined ? events : events.map((one) => ({ ...one, event: stagedEvent(one.event, stage) }));
-}
-
-function invalid(message: string): CellError {
-  return new CellError("INVALID_ARGUMENT", message);
 }
 
 function isAbout({ handles, publishes }: ServiceEvents, event: string): boolean {

@@ -14,6 +14,6 @@
  * **Turned down.** A fixed share of the limits for each service, since most services sleep. The package's own scaling
  * rules and limits, since a stranger wrote them.
  */
-export { Lender, type LenderPorts } from "./lender.ts";
+export { Lender } from "./lender.ts";
 export { lentOffers, samplerNameOf } from "./lendings_file.ts";
 export { type DeployedLent, type LendingNode } from "./run_lent.ts";

@@ -12,7 +12,7 @@
  */
 export { announceToDht, DhtAnnouncements } from "./announce_to_dht.ts";
 export { hasAgent } from "./cluster_peers.ts";
-export { dhtPeers, hasDht } from "./dht_peers.ts";
+export { callDht, dhtPeers, hasDht } from "./dht_peers.ts";
 export { fetchWholeItem, type PeerSource } from "./peer_source.ts";
 export { fetchOpenPackage, fetchPackage } from "./fetch_package.ts";
 export {
@@ -24,4 +24,3 @@ export {
 } from "./find_peers.ts";
 export { type ItemServer, startItemServer } from "./public_download_server.ts";
 export { serveItem } from "./serve_package_or_history.ts";
-export { callDht } from "./dht_peers.ts";
