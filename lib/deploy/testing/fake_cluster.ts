@@ -145,7 +145,7 @@ export class FakeCluster implements AsyncDisposable {
       kept: async (name: string) => this.#kept(name),
       followKept: (name: string) => [{ service: this.#kept(name), isSettled: true }],
       instances: async () => [...this.running.keys()].map((service) => ({ service, load: { calls: 0, inFlight: 0 } })),
-      follow: () => [{ phase: "settled", up: 1 }],
+      follow: () => [{ phase: "settled", up: 1, message: "" }],
       gap: async () => null,
       portNews: async () => null,
       look: async () => this.reports.length > 1 ? this.reports.shift() : this.reports[0] ?? [],
