@@ -1,0 +1,87 @@
+/** A service without placement, on three real agents. Each test goes on where the one before has ended. */
+import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { KeptService, SecretStatus } from "../../../lib/service/agent_api/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { untilNodeSpecsKnown } from "./hello_fixture.ts";
+
+setDefaultTimeout(120_000);
+
+const QUICK = ["--observe", "0s"];
+
+let cluster: TestCluster;
+let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
+  ann = cluster.node("ann");
+  bob = cluster.node("bob");
+  cid = cluster.node("cid");
+  await untilNodeSpecsKnown(cluster.nodes);
+});
+
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+function source(version: string): string {
+  return `import { writeFileSync } from "node:fs";
+export function settings(): string { return ["${version}", process.env.COLOR, process.env.TOKEN].join(); }
+export function save(): void { writeFileSync("notes.txt", "first"); }
+`;
+}
+
+async function instances(): Promise<string[]> {
+  const { holders } = await ann.ask<KeptService>("kept", "hello");
+  return holders.map(({ node, up, release }) => `${up} of release ${release} on ${node}`);
+}
+
+async function readers(): Promise<string[]> {
+  return (await ann.json<SecretStatus[]>(["secret", "ls", "hello", "--json"])).flatMap((secret) => secret.readers);
+}
+
+test("it stays on its first node, which alone has its code and its secrets", async () => {
+  await ann.deploy("hello", source("v1"), [...QUICK, "--env", "COLOR=red"]);
+  await ann.ok(["secret", "set", "hello", "TOKEN"], { stdin: "hush" });
+  await bob.deploy("hello", source("v2"), QUICK);
+  expect(await instances()).toEqual(["1 of release 3 on ann"]);
+  expect(await cid.call<string>("hello", "settings")).toBe("v2,red,hush");
+  expect(await readers()).toEqual(["ann"]);
+  const { releases } = await ann.ask<KeptService>("kept", "hello");
+  expect(releases.filter((release) => existsSync(join(cid.home, "packages", release.package)))).toEqual([]);
+});
+
+test("--on adds a node, and a deploy and a rollback reach both", async () => {
+  await ann.deploy("hello", source("v2"), [...QUICK, "--on", "bob", "--instances", "2"]);
+  expect(await readers()).toEqual(["ann", "bob"]);
+  await cid.deploy("hello", source("v3"), QUICK);
+  await cid.ok(["rollback", "hello"]);
+  await until(async () => (await instances()).join() === "1 of release 5 on ann,2 of release 5 on bob", "both nodes");
+  expect(await bob.call<string>("hello", "settings")).toBe("v2,red,hush");
+});
+
+test("--on stops, restarts and removes it on one node", async () => {
+  await ann.ok(["stop", "hello", "--on", "bob"]);
+  expect(await instances()).toEqual(["1 of release 5 on ann", "0 of release 5 on bob"]);
+  expect((await ann.ok(["restart", "hello", "--on", "bob"])).stderr).toContain("restarted, 2 instances up on bob");
+  expect(await ann.cell(["stop", "hello", "--on", "cid"]))
+    .toMatchObject({ exit: 3, stderr: expect.stringContaining("not deployed on cid, but on ann and bob") });
+  await ann.ok(["rm", "hello", "--on", "bob"]);
+  expect(await instances()).toEqual(["1 of release 5 on ann"]);
+});
+
+test("once it has data, --on is refused with the file's name", async () => {
+  await ann.call("hello", "save");
+  const { exit, stderr } = await ann.cell(["deploy", "hello.ts", "--on", "cid"]);
+  expect(exit).toBe(1);
+  for (const part of ['"notes.txt"', "[cell.data]", "disposable"]) expect(stderr).toContain(part);
+  expect(await instances()).toEqual(["1 of release 5 on ann"]);
+});
+
+test("a drain leaves it alone, and --keep hands its placement to the cluster", async () => {
+  await ann.ok(["drain", "ann"]);
+  expect(await instances()).toEqual(["1 of release 5 on ann"]);
+  await ann.ok(["drain", "ann", "--undo"]);
+  await ann.ok(["deploy", "hello.ts", "--keep", "1", ...QUICK]);
+  const kept = await ann.ask<KeptService>("kept", "hello");
+  expect([kept.isPinned, kept.waitsFor]).toEqual([undefined, "ann"]);
+});
