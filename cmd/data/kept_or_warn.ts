@@ -7,8 +7,8 @@ import { warn } from "../terminal/warn.ts";
 const CHECK_MS_MAX = 10 * SECOND;
 
 /**
- * Returns the kept services for a command that checks their data. If the agent does not list them in time, it warns and
- * returns none, so that the command still works on a broken node.
+ * Returns the cluster's services for a command that checks their data. If the agent does not list them in time, it
+ * warns and returns none, so that the command still works on a broken node.
  */
 export async function keptOrWarn(
   agent: AgentClient,

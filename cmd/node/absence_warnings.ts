@@ -8,7 +8,7 @@ import { neededCopyWarnings } from "../../lib/deploy/consequences/mod.ts";
 const ASK_MS_MAX = 5 * SECOND;
 
 /**
- * Returns a warning for each cluster-managed (kept) service whose only data files, or a needed copy of them, are on the
+ * Returns a warning for each service whose only data files, or a needed copy of them, are on the
  * node `nodeId`.
  */
 export function onlyDataWarnings(kept: readonly KeptService[], nodeId: string): string[] {

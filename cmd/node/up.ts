@@ -52,7 +52,7 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
 }
 
 /**
- * Prints the cluster-managed services that this node will help to run, or else an example deploy. An agent that has
+ * Prints the cluster's services that this node will help to run, or else an example deploy. An agent that has
  * just started lists no such service until it has heard from the other nodes.
  */
 async function sayWhatComes(): Promise<void> {

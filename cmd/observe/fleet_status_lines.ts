@@ -9,7 +9,7 @@ const SERVICE_COLUMNS = leftColumns(["SERVICE", "KEEP", "UP", "RELEASE", "NODES"
 const NODE_COLUMNS = leftColumns(["NODE", "CAPACITY", "REPLICAS", "LABELS", "NOTE"]);
 
 /**
- * Formats the output of `cell status --all`: the cluster-managed services, their API versions (species), the nodes, and
+ * Formats the output of `cell status --all`: the cluster's services, their API versions (species), the nodes, and
  * the number of replicated records that this node has rejected, if any.
  */
 export function fleetLines(fleet: FleetStatus & { services: ServiceWithSpecies[] }, style: Style): string[] {

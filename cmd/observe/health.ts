@@ -12,7 +12,7 @@ import { type HealthReport, nodeReport } from "./health_report.ts";
 
 /** The time after which an agent counts as hung. */
 const ANSWER_MS_MAX = 5 * SECOND;
-/** How long to wait for the warnings about kept services. A busy agent needs longer for them than for its health. */
+/** How long to wait for the warnings about services. A busy agent needs longer for them than for its health. */
 const KEPT_MS_MAX = 2 * SECOND;
 const UNANSWERED: ReadonlySet<string> = new Set(["DEADLINE_EXCEEDED", "UNAVAILABLE"]);
 

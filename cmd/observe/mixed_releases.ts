@@ -3,7 +3,7 @@ import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import type { NodeAnswer } from "../../lib/service/agent_client/mod.ts";
 
 /**
- * A service that was deployed by hand and runs different code on some nodes, such as nodes that were off during a
+ * A node's own service that runs different code on some nodes, such as nodes that were off during a
  * roll-out.
  */
 export interface MixedRelease {

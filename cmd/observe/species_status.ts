@@ -1,5 +1,5 @@
 /**
- * The table in `cell status --all` of the API versions (species) of each cluster-managed service, and of their
+ * The table in `cell status --all` of the API versions (species) of each service, and of their
  * remaining callers.
  */
 import type { KeptService, SpeciesUse } from "../../lib/service/agent_api/mod.ts";
@@ -13,7 +13,7 @@ import { reportGaps } from "../command/incomplete_answer.ts";
 const COLUMNS = leftColumns(["SERVICE", "SPECIES", "RELEASE", "UP", "CALLERS"]);
 
 /**
- * A cluster-managed service. If old versions of its API (species) are still deployed, `species` has the usage of each
+ * A service. If old versions of its API (species) are still deployed, `species` has the usage of each
  * version.
  */
 export type ServiceWithSpecies = KeptService & { species?: SpeciesUse[] };

@@ -18,8 +18,8 @@ export async function assertNotUndone(agent: AgentClient, service: string): Prom
 }
 
 /**
- * The same for a kept service. Its record names a failed release until the next one, so the nodes' histories tell
- * whether somebody has moved on.
+ * The same from the cluster's records. Its record names a failed release until the next one, so the nodes' histories
+ * tell whether somebody has moved on.
  */
 export async function assertKeptNotUndone(agent: AgentClient, { name: service, undone }: KeptService): Promise<void> {
   if (undone === null) return;

@@ -65,7 +65,7 @@ async function withCrashes(
   return { ...readiness, obstacle: crash && `it keeps crashing: ${crash.reason}. See cell logs ${service}` };
 }
 
-/** The readiness of a service that the cluster keeps. */
+/** The readiness of a service of the cluster. */
 export function keptReadiness(
   kept: Pick<KeptService, "name" | "isStopped" | "isRollingOut" | "release" | "wanted" | "up" | "problems">,
 ): Readiness {

@@ -7,7 +7,7 @@ import type { BundlePorts } from "./ports.ts";
 
 type PackagePart = Extract<Part, { kind: "package" }>;
 
-/** The parts that another node lacks of a kept service's current release, and of the one that a failed trial restores. */
+/** The parts that another node lacks of a service's current release, and of the one that a failed trial restores. */
 export interface MissingRelease {
   readonly service: string;
   readonly sealed: readonly Part[];

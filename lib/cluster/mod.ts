@@ -16,7 +16,7 @@
  * call it, `connections/` carries the calls, and the module that implements a method registers its handler with
  * `Cluster.answer`.
  *
- * **Kept services** (`lib/fleet`) build on all this: the cluster places their replicas, replaces lost replicas and rolls
+ * **Services** (`lib/fleet`) build on all this: the cluster places their replicas, replaces lost replicas and rolls
  * out their releases.
  *
  * **The network is off until a user turns it on.** A standalone machine opens no port and creates no certificate.

@@ -65,7 +65,10 @@ export interface LeasePort extends FleetLeases {
 
 /** Gives the fleet the agent's deploy checks, and information about locally deployed services. */
 export interface DeployPort {
-  /** Validates a cluster-wide deploy like a single-node one. Returns the package's species, the hash of its API. */
+  /**
+   * Validates a cluster-wide deploy like that of a node's own service. Returns the package's species, the hash of its
+   * API.
+   */
   inspect(request: KeepRequest): Promise<string>;
   /**
    * Throws unless this node can run the release of a service that is pinned to it, with the variables `env` if they
@@ -97,7 +100,7 @@ export interface DeployPort {
   ruleCheck(service: string, sha256: string): Promise<RuleCheck>;
   /**
    * Throws FAILED_PRECONDITION if the package would break the callers of a release in `running` (newest first). If
-   * `running` is empty, checks against the single-node deployment that the package takes over.
+   * `running` is empty, checks against the node's own service that the package takes over.
    */
   assertCompatible(request: KeepRequest, running: readonly Release[]): Promise<void>;
   /**

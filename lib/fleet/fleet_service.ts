@@ -60,7 +60,7 @@ export interface FleetServiceOptions {
 }
 
 /**
- * Implements the agent's RPC methods for kept services: the services that the cluster places on nodes and keeps
+ * Implements the agent's RPC methods for the services that the cluster places on nodes and keeps
  * running.
  */
 export class FleetService implements Omit<FleetApi, "releases" | "changeOn"> {

@@ -35,7 +35,7 @@ import { RecordOffers } from "./record_offers.ts";
 export class FleetView {
   constructor(
     private readonly core: FleetCore,
-    /** The queries about kept services. `DesiredStateEditor` makes the changes. */
+    /** The queries about services. `DesiredStateEditor` makes the changes. */
     readonly services: Pick<ServiceChanges, "current" | "require" | "earlier" | "proved" | "drain">,
     private readonly commit: (drafts: readonly Signed[]) => Promise<void>,
   ) {}
@@ -108,7 +108,7 @@ export class FleetView {
     return this.core.records.table.get("code", service)?.body;
   }
 
-  /** Returns each service that another member has as a single-node deployment, with that member. */
+  /** Returns each service that another member has as its own, with that member. */
   deployedElsewhere(): { service: string; node: MemberNode }[] {
     return [...this.core.records.table.all()].flatMap(({ subject, writer, body }) => {
       const node = body.kind === "holding" && body.isByHand && writer !== this.self.id ? this.node(writer) : undefined;

@@ -79,8 +79,8 @@ function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefin
 }
 
 /**
- * Clamps the replica count to the minimum and maximum, as a single-node deploy does. Throws INVALID_ARGUMENT if the
- * bounds contradict each other, or exclude a count that the user asked for (`isAsked`).
+ * Clamps the replica count to the minimum and maximum, as the deploy of a node's own service does. Throws
+ * INVALID_ARGUMENT if the bounds contradict each other, or exclude a count that the user asked for (`isAsked`).
  */
 export function withinBounds(service: string, sizing: Sizing, isAsked: boolean): Sizing {
   const { keep, minReplicas = 0, maxReplicas = REPLICAS_MAX } = sizing;

@@ -1,4 +1,4 @@
-/** The checks that a kept service and its nodes have to pass for `--parallel` and `--canary`. */
+/** The checks that a service and its nodes have to pass for `--parallel` and `--canary`. */
 import type { KeepRequest } from "../service/agent_api/mod.ts";
 import {
   BEFORE_RELEASE_CONDITION,
@@ -78,7 +78,7 @@ export function assertCanary(
 }
 
 /**
- * Throws FAILED_PRECONDITION if a deploy that converts single-node deployments into a kept service has `--parallel` or
+ * Throws FAILED_PRECONDITION if a deploy that takes over a node's own service has `--parallel` or
  * `--canary`.
  */
 export function assertPlainTakeover({ service, parallel, canary }: KeepRequest): void {

@@ -52,7 +52,7 @@
  *
  * **An agent hashes a package at most once in a deploy.** Later steps only look for touched files
  * (`store/recent_checks.ts`), or for nothing if it `isLargeAndFresh`. Each worker hashes all files before it starts.
- * One exception to hashing a shared file follows from that: a node that fetches a large package of a kept service hashes
+ * One exception to hashing a shared file follows from that: a node that fetches a large package of a service hashes
  * only the linked files that were written to. If a worker then fails, the agent verifies and repairs the package, and
  * after finding damage it skips no hash until it restarts.
  *

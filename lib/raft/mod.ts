@@ -17,8 +17,8 @@
  * values. `lib/store` drives both, with a disk and with connections between the members.
  *
  * **Only the store uses Raft.** `exactly-one`, the owners of replicated data, and schedules use it through the store.
- * Raft stops without a majority, so two machines would stop when one dies. Membership (`lib/cluster/gossip`), kept
- * services (`lib/fleet`) and events (`lib/events`) therefore do without it.
+ * Raft stops without a majority, so two machines would stop when one dies. Membership (`lib/cluster/gossip`), services
+ * (`lib/fleet`) and events (`lib/events`) therefore do without it.
  */
 export * from "./core/mod.ts";
 export {

@@ -154,7 +154,7 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Stores the single-node deployment to restore if the service's first cluster-wide release fails. Undefined clears
+   * Stores the node's own service to restore if the service's first cluster-wide release fails. Undefined clears
    * it.
    */
   setBeforeTakeover(name: string, beforeTakeover: Deployment | undefined): void {
@@ -164,7 +164,7 @@ export class StateStore implements Disposable {
     );
   }
 
-  /** Deletes the single-node deployment and the rollback history from before the cluster took a service over. */
+  /** Deletes the node's own service and the rollback history from before the cluster took a service over. */
   forgetBeforeTakeover(name: string): void {
     this.#write(
       `changing ${name}`,

@@ -37,13 +37,13 @@ export interface EarlierStates {
   /** The settings that are restored if the candidate fails. */
   readonly beforeTrial?: StoredSettings | undefined;
   /**
-   * The single-node deployment that the first cluster-wide release replaces. Stored until that release has passed on
+   * The node's own service that the first cluster-wide release replaces. Stored until that release has passed on
    * all nodes.
    */
   readonly beforeTakeover?: Deployment | undefined;
   /**
-   * The releases that `cell rollback` can restore, most recently replaced first. The history of a cluster-wide (kept)
-   * service is in the cluster's records instead.
+   * The releases that `cell rollback` can restore, most recently replaced first. The history of the cluster's service
+   * is in the cluster's records instead.
    */
   readonly replaced?: readonly RememberedRelease[] | undefined;
 }
@@ -84,7 +84,7 @@ export interface ReleaseMarks {
   readonly beforeRelease?: "due" | "awaited" | { readonly failure: string } | undefined;
   /** Set once `before_release` has succeeded on this node. The backup has the data from before it at `restoreAtMs`. */
   readonly migrated?: { readonly restoreAtMs?: number | undefined } | undefined;
-  /** Set if the service is kept as `exactly-one`: its worker runs only while the node has the lease. */
+  /** Set if the service is `exactly-one`: its worker runs only while the node has the lease. */
   readonly isLeased?: true | undefined;
   /**
    * The number of the earlier release whose code and variables this one reuses, after a rollback or a change of

@@ -43,7 +43,7 @@ export function replacedAfter(
   replaced: readonly StoredRelease[],
 ): readonly RememberedRelease[] | undefined {
   // Leave two kinds of release out of this node's rollback history: one that a cluster-wide release replaces, and a
-  // cluster-wide release that is replaced because the node returns to its single-node deployment.
+  // cluster-wide release that is replaced because the node returns to the node's own service.
   const isClusters = (one: StoredRelease) =>
     marks.kept !== undefined || (one.marks.kept !== undefined && service.earlier.beforeTakeover !== undefined);
   const added = replaced.filter((one) => !isClusters(one) && one.number !== marks.again);

@@ -17,7 +17,7 @@ test("cell logs merges the nodes, and follows services and nodes that come or re
   );
 
   await ann.deploy("quiet", TALKER, ["--keep", "1"]);
-  // A kept service without a log is no error.
+  // A service without a log is no error.
   for (const { home } of [ann, bob]) rmSync(`${home}/logs/quiet@1.log`, { force: true });
   expect((await ann.ok(["logs", "quiet"])).stderr).toContain("a log of quiet yet");
 

@@ -1,4 +1,4 @@
-/** `before_release` and `cell exec` for kept services. Each test goes on where the one before has ended. */
+/** `before_release` and `cell exec` for services. Each test goes on where the one before has ended. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { textIfReadable } from "../../lib/host/sys/mod.ts";

@@ -1,4 +1,4 @@
-/** The canary of a kept service, on a VPS and two boards in three regions: no caller is near it by chance. */
+/** The canary of a service, on a VPS and two boards in three regions: no caller is near it by chance. */
 import { expect, test } from "bun:test";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";

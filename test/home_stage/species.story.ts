@@ -1,4 +1,4 @@
-/** Old species of a kept service, on a VPS and two boards behind a router. */
+/** Old species of a service, on a VPS and two boards behind a router. */
 import { expect, test } from "bun:test";
 import type { KeptService, SpeciesUse } from "../../lib/service/agent_api/mod.ts";
 import { MINUTE } from "../../lib/base/mod.ts";

@@ -1,4 +1,4 @@
-/** Kept services: how long a roll-out, a replacement and a placement take, and whether calls notice. */
+/** Placement: how long a roll-out, a replacement and a placement take, and whether calls notice. */
 import type { Case } from "../../harness/mod.ts";
 import { calls } from "./failed_calls_during_changes.ts";
 import { placement } from "./placement_speed.ts";

@@ -10,7 +10,7 @@ export interface AppChange {
   readonly first: "callers" | "callees";
   /** Is called before any service is changed, and throws to change none. */
   approve?(agent: AgentClient, services: readonly string[]): Promise<void>;
-  /** Changes a service. `on` is set for one that was deployed by hand to another node. */
+  /** Changes a service. `on` is set for one that is another node's own. */
   apply(service: string, on: string | undefined): Promise<void>;
 }
 

@@ -24,7 +24,7 @@ export async function namedNode(name: string): Promise<LogNodes> {
 }
 
 /**
- * Returns the nodes whose logs to read: all nodes for `ALL_SERVICES` or a cluster-managed service, and otherwise this
+ * Returns the nodes whose logs to read: all nodes for `ALL_SERVICES` or a service of the cluster, and otherwise this
  * node. Local logs need no agent.
  */
 export async function nodesFor(service: string): Promise<LogNodes> {

@@ -17,7 +17,7 @@ export interface ScalingDependencies {
   readonly deploys: { ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> };
 }
 
-/** The agent's RPC handlers for autoscaling. For a kept service they apply to the whole cluster. */
+/** The agent's RPC handlers for autoscaling. They apply to the whole cluster, except for a node's own service. */
 export class ScalingService implements ScalingApi {
   constructor(private readonly local: LocalServices, private readonly cluster: ScalingDependencies) {}
 

@@ -30,7 +30,7 @@ interface Own {
 }
 
 /**
- * Autoscales the services that the cluster places on nodes (kept services). Each node gossips its measured load, and
+ * Autoscales the cluster's services. Each node gossips its measured load, and
  * runs extra instances in addition to those that the placement assigns to it.
  */
 export class ClusterScope implements Scope {
@@ -92,8 +92,8 @@ export class ClusterScope implements Scope {
     const plan = this.fleet.plan(service);
     if (plan === undefined || plan.size.isFixed) return this.#dropExtras(service);
     if (this.#own.has(service)) return;
-    // While the service's first cluster-wide release rolls out, do not count the instances of an earlier single-node
-    // deployment as extra instances that the load needs.
+    // While the service's first cluster-wide release rolls out, do not count the instances of an earlier service of the
+    // node's own as extra instances that the load needs.
     const isFirst = plan.trial !== undefined && plan.releases.length === 1;
     const found = isFirst ? 0 : this.deployed.get(service)?.replicas ?? 0;
     this.#own.set(service, { extra: this.#beyondBase(plan, found), blockedUntil: 0, told: "" });

@@ -6,11 +6,11 @@
  * finds, and measures again.
  *
  * **There are two scopes** (`scaling_scope.ts`). A service that was deployed to one node is scaled by that node alone,
- * and the supervisor applies the count. A kept service is scaled by all nodes that may run it, and the fleet applies
- * the count (`cluster_scope.ts`).
+ * and the supervisor applies the count. A service of the cluster is scaled by all nodes that may run it, and the fleet
+ * applies the count (`cluster_scope.ts`).
  *
- * **`near`** is a rule of kept services. `near_replicas.ts` gives its controller the workers' call counts and the
- * coordinates (`node_distances.ts`). The fleet treats a near replica like an instance that was started for load.
+ * **`near`** is a rule of services with placement. `near_replicas.ts` gives its controller the workers' call counts and
+ * the coordinates (`node_distances.ts`). The fleet treats a near replica like an instance that was started for load.
  *
  * **Autoscaling costs nothing until a service uses it**: the agent has no timer, and workers have no sampler.
  */

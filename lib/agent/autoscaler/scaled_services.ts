@@ -30,7 +30,7 @@ export interface ScalingHost {
 
 /** The parts of the agent that autoscaling needs. */
 export interface ScalingOptions {
-  /** Returns the scope in which kept services are scaled. */
+  /** Returns the scope in which the cluster's services are scaled. */
   clusterScope(): Scope;
   /** Returns the number of events that are queued for a service on this node. */
   waitingEventsOf(service: string): number;

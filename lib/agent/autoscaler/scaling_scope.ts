@@ -28,7 +28,7 @@ export interface LocalFacts {
   readonly room: number;
 }
 
-/** The set of nodes across which a service scales: this node alone, or all nodes that may run a kept service. */
+/** The set of nodes across which a service scales: this node alone, or all nodes that may run a service. */
 export interface Scope {
   /** This node's key among the members. */
   self(): string;

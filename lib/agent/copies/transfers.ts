@@ -84,7 +84,7 @@ export class Transfers implements DataTransferApi {
   }
 
   /**
-   * Records the databases' schema versions before a worker of a new cluster-managed release starts; see
+   * Records the databases' schema versions before a worker of a new cluster-wide release starts; see
    * `noteReleaseStart`. A failure to record them does not prevent the start.
    */
   beforeStart(service: string, release: number | undefined): void {

@@ -38,7 +38,7 @@ export interface ReleaseSpec {
   readonly number: number;
   readonly role: "active" | "candidate";
   /**
-   * Whether the release only serves callers of an earlier API version (an old species) of a kept service. Its instances
+   * Whether the release only serves callers of an earlier API version (an old species) of a service. Its instances
    * are left out of the service's instance count. @default false
    */
   readonly isOld?: boolean;

@@ -21,7 +21,7 @@ export class DeployedServices {
   readonly #served = new Set<string>();
 
   /**
-   * For each cluster-managed service, maps the numbers that its latest releases have on this node to their cluster-wide
+   * For each service, maps the numbers that its latest releases have on this node to their cluster-wide
    * numbers.
    */
   readonly #keptNumbers = new Map<string, Map<number, number>>();
@@ -100,7 +100,7 @@ export class DeployedServices {
     this.onChange(name);
   }
 
-  /** Returns the release number that users see. For a kept service, that is the cluster's number. */
+  /** Returns the release number that users see. That is the cluster's number, except for a node's own service. */
   shownNumber(name: string, release: number): number {
     return this.#keptNumbers.get(name)?.get(release) ?? release;
   }

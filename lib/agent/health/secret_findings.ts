@@ -1,7 +1,7 @@
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { type LocalServices, missingSecrets } from "../services/mod.ts";
 
-/** A finding for each secret that an active release on this node requires and lacks, whether it is kept or not. */
+/** A finding for each secret that an active release on this node requires and lacks. */
 export async function secretFindings({ supervisor, sealed }: LocalServices): Promise<KnownFinding[]> {
   const findings = new Map<string, KnownFinding>();
   for (const { name: service, releases } of supervisor.deployed.all()) {

@@ -34,7 +34,7 @@ export function undoneEntry(service: string, tried: StoredRelease, { reason, ins
   return { at: new Date(), kind: "undone", service, release, text, ...tried.marks.kept && { key: undoneKey(release) } };
 }
 
-/** Users know a kept service's releases by the cluster's numbers. */
+/** Users know a service's releases by the cluster's numbers. */
 function numberOf({ number, marks }: StoredRelease): number {
   return marks.kept?.number ?? number;
 }

@@ -37,7 +37,7 @@ export function undoneKey(release: number): string {
   return `undone ${release}`;
 }
 
-/** Turns the successive states of one kept service into entries. */
+/** Turns the successive states of one service into entries. */
 export class KeptChanges {
   #before: KeptState | undefined;
   /** The nodes on which the service was up, and which no other node has replaced yet. */

@@ -7,7 +7,7 @@
  * | `failures.ts`    | crashes, and releases that failed here                          |
  * | `agent_runs.ts`  | the agent's starts, with reboots, power cuts and upgrades       |
  * | `members.ts`     | other nodes that are lost, shut down, back or upgraded          |
- * | `kept.ts`        | the releases, moves and failovers of kept services              |
+ * | `kept.ts`        | the releases, moves and failovers of services              |
  * | `findings.ts`    | findings that open and close                                    |
  *
  * A node at rest writes nothing. So it cannot know when its power was cut, and the other nodes supply that time.

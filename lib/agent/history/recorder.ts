@@ -51,7 +51,7 @@ export class HistoryRecorder implements HistoryApi {
   readonly #ended = new AbortController();
   readonly #members = new MemberChanges();
   readonly #kept = new Map<string, KeptChanges>();
-  /** The kept services whose records have changed since the last look. */
+  /** The cluster's services whose records have changed since the last look. */
   readonly #changed = new Set<string>();
   /** The entries of the latest requests, so that a deploy need not read the journal to name its author. */
   #changes: KnownEntry[] = [];
@@ -117,7 +117,7 @@ export class HistoryRecorder implements HistoryApi {
     await this.#attempt(() => this.#store({ ...state, run: { ...state.run, stoppedAtMs: at.getTime() } }));
   }
 
-  /** Records a request. Only the releases of a kept service are the same on all nodes, and so have a key. */
+  /** Records a request. Only the cluster's releases are the same on all nodes, and so have a key. */
   recordChange({ key, isAcceptance, ...change }: Change): void {
     const { cluster, fleet } = this.options;
     const code = fleet.plan(change.service)?.code;
@@ -160,7 +160,7 @@ export class HistoryRecorder implements HistoryApi {
     }, Math.max(BURST_MS, scaledMs)).unref();
   }
 
-  /** Records the changes of members and kept services. */
+  /** Records the changes of members and services. */
   async #look(): Promise<void> {
     if (this.#ended.signal.aborted) return;
     const others = this.options.cluster.network?.remoteNodes.members() ?? [];
@@ -172,7 +172,7 @@ export class HistoryRecorder implements HistoryApi {
     await this.#lookAtKept(names);
   }
 
-  /** Records the changes of some kept services, and returns their states; undefined while the records may be outdated. */
+  /** Records the changes of some services, and returns their states; undefined while the records may be outdated. */
   async #lookAtKept(names: Iterable<string>): Promise<KeptService[] | undefined> {
     const services: KeptService[] = [];
     const yieldIfDue = periodicYield();

@@ -15,7 +15,7 @@ const NODE_CHANGES = { stop: "stopped", restart: "restarted", remove: "removed" 
 /** An entry about a request, before it has its time and its node. */
 export type Change = Omit<KnownEntry, "at"> & {
   readonly service: string;
-  /** Whether the request has changed nothing, and matters only as the first after a kept service's failed release. */
+  /** Whether the request has changed nothing, and matters only as the first after a service's failed release. */
   readonly isAcceptance?: true;
 };
 

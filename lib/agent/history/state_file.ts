@@ -13,7 +13,7 @@ const NAME = "history-state.json";
 export interface HistoryState {
   readonly run: AgentRun;
   readonly open: readonly OpenFinding[];
-  /** Where each kept service was last up. After a power cut of all nodes, no running agent has seen that. */
+  /** Where each service was last up. After a power cut of all nodes, no running agent has seen that. */
   readonly places: readonly (Place & { readonly service: string })[];
 }
 

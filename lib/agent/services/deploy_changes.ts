@@ -30,7 +30,7 @@ export type ComparedManifest =
 /** A service before or after a deploy. */
 export interface ServiceDescription extends Omit<ReleaseCode, "species"> {
   readonly settings: Partial<Settings>;
-  /** The `[cell.cluster]` settings of a kept service. */
+  /** The `[cell.cluster]` settings of a service with placement. */
   readonly cluster?: SettingValues["cluster"];
   /** The manifest, if the package is on another node. */
   readonly manifest?: ComparedManifest | undefined;
@@ -89,7 +89,7 @@ export function previewOf(
       after: change.after === null ? null : HIDDEN,
     })),
   ];
-  // The instance count of a kept service is shown as `cluster.keep`.
+  // The instance count of a service with placement is shown as `cluster.keep`.
   const isShown = ({ key }: DeployChange): boolean => key !== "instances" || after.cluster === undefined;
   const preview = { service, isNew: before === undefined, changes: changes.filter(isShown), warnings };
   const role = roleOf(after.package);

@@ -8,7 +8,7 @@ import { HashedAssets, keptPackagesIn } from "../../service/assets/mod.ts";
 
 /**
  * The most packages of a service whose assets stay although its stored state no longer names them: failed releases, and
- * the history of a kept service.
+ * the history of a service.
  */
 export const PAST_PACKAGES_MAX = 12;
 /** The name under which a package's assets are collected, so that an interruption leaves no incomplete set. */

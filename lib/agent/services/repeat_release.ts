@@ -1,6 +1,6 @@
 /**
- * Creates releases that reuse another release's code, for a rollback or a change of secrets. Only for single-node
- * deployments.
+ * Creates releases that reuse another release's code, for a rollback or a change of secrets. Only for a node's own
+ * services.
  */
 import type { KeepAnswer } from "../../service/agent_api/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";

@@ -4,7 +4,7 @@ import type { ReleaseCode } from "../../state/mod.ts";
 export type SecretValues = readonly { readonly name: string; readonly value: string | undefined }[];
 
 /**
- * Manages the encrypted (sealed) settings of single-node deployments: their secrets, and the variables of a service
+ * Manages the encrypted (sealed) settings of a node's own services: their secrets, and the variables of a service
  * that the cluster once managed. Settings are identified by their hash, as in `ReleaseMarks.sealed`; undefined means
  * none.
  */

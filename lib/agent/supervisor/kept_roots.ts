@@ -123,7 +123,7 @@ export class KeptRoots {
     return current.includes(undefined) ? [] : older.filter((folder) => !used.includes(folder));
   }
 
-  /** Undefined while the cluster's records are unread. A kept service that has left this node may come back to it. */
+  /** Undefined while the cluster's records are unread. A service that has left this node may come back to it. */
   #neededPackages(service: string): string[] | undefined {
     const { store, keptPackages = () => [] } = this.supervisor.options;
     const ofCluster = keptPackages(service);

@@ -51,7 +51,7 @@ export function restoreState(): string | undefined {
 }
 
 /**
- * Returns the services that a user has changed since the backup. It omits built-in roles and cluster-managed services,
+ * Returns the services that a user has changed since the backup. It omits built-in roles and the cluster's services,
  * because the agent redeploys those itself.
  */
 function changedServices(): string[] {

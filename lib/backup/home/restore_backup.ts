@@ -25,7 +25,7 @@ export interface RestoredBackup {
   readonly createdAt: Date;
   /** Names of the services that are deployed now. */
   readonly services: readonly string[];
-  /** The restored services that the cluster keeps. Other nodes may have newer records of them. */
+  /** The restored services of the cluster. Other nodes may have newer records of them. */
   readonly kept: readonly string[];
   /** The restored services with `[cell.data]`. Their files are no copy that may own the data by itself. */
   readonly copied: readonly string[];

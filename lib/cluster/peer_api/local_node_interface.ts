@@ -6,13 +6,13 @@ export interface Condition {
   readonly health: Health;
   /** The instance's load, from 0 (idle) to 1. */
   readonly load: number;
-  /** The release number to publish. For a kept service, it is the cluster-wide number. */
+  /** The release number to publish. It is the cluster-wide number, except for a node's own service. */
   readonly release?: number;
 }
 
 /** The parts of the local agent that the cluster uses. */
 export interface LocalNode {
-  /** Receives the broadcast records of kept services, not yet verified. */
+  /** Receives the broadcast records of services, not yet verified. */
   onRecord?(bytes: Uint8Array): void;
   /** Whether a call of a service starts an instance here: it is deployed, and does not fail to start. */
   startsHere(service: string): boolean;

@@ -154,7 +154,7 @@ export const PEER_METHODS = {
   /** Starts an instance of a sleeping service. Returns false if the service is not deployed here. */
   wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
   /**
-   * Starts an instance of one API version (species) of a kept service. Returns false if this node does not have that
+   * Starts an instance of one API version (species) of a service. Returns false if this node does not have that
    * version.
    */
   wakeSpecies: {
@@ -163,7 +163,7 @@ export const PEER_METHODS = {
     result: boolean,
     idempotent: true,
   },
-  /** Returns the call statistics of this node's instances of a kept service, while it has old species or a canary. */
+  /** Returns the call statistics of this node's instances of a service, while it has old species or a canary. */
   serviceCalls: {
     from: "agent",
     params: [{ name: "service", type: name }],
@@ -229,7 +229,7 @@ export const PEER_METHODS = {
     timeoutMs: 10 * MINUTE,
     isTimeoutInSchema: true,
   },
-  /** The archive of a kept service's package. Throws NOT_FOUND if this node does not have it. */
+  /** The archive of a service's package. Throws NOT_FOUND if this node does not have it. */
   keptPackage: {
     from: "agent",
     params: [{ name: "sha256", type: name }],
@@ -270,7 +270,7 @@ export const PEER_METHODS = {
     isTimeoutInSchema: true,
   },
   /**
-   * Returns the variables and secrets of a single-node deployment here, encrypted for the caller; empty for any other
+   * Returns the variables and secrets of a node's own service here, encrypted for the caller; empty for any other
    * service.
    */
   takeoverSettings: {

@@ -4,7 +4,7 @@ import type { KeptService } from "../../service/agent_api/mod.ts";
 import { type Context, report, type Reporter } from "../model/mod.ts";
 import { neededCopyWarnings } from "./copy_warnings.ts";
 
-/** After a change of a kept service: warns of files that it leaves behind, and of replicas that start without its files. */
+/** After a change of a service: warns of files that it leaves behind, and of replicas that start without its files. */
 export async function warnOfFiles(context: Context, service: string, before: KeptService | null): Promise<void> {
   const after = before && await context.agent.kept(service);
   if (before === null || after === null || (before.copies && after.copies)) return;

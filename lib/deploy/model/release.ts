@@ -24,7 +24,7 @@ export interface Release {
 /** A release that has been built. */
 export interface Prepared extends Release {
   readonly built: BuiltPackage;
-  /** Only the cluster gets the fields of a kept service. */
+  /** Only the cluster gets the fields of a placement. */
   readonly request: KeepRequest;
   /** Whether the deploy founds a missing store before this release. */
   readonly foundsStore?: boolean;

@@ -46,7 +46,7 @@ function variableFields(
   return { ...Object.keys(env).length > 0 && { env }, ...unset.length > 0 && { unsetEnv: unset } };
 }
 
-/** The replica count and the placement in the request for a kept service. */
+/** The replica count and the placement in the request for a service. */
 export type KeptSize = Pick<KeepRequest, "keep" | "replicas" | "spread" | "where" | "replaceAfterMs">;
 
 /** Returns the requested replica count and placement. The options override cell.toml. */

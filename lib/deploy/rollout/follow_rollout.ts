@@ -24,7 +24,7 @@ import {
   upText,
 } from "./status_text.ts";
 
-/** Emits a kept service's progress until it settles. Returns its final state, or null if it was removed. */
+/** Emits a service's progress until it settles. Returns its final state, or null if it was removed. */
 export async function followRollout(context: Context, service: string): Promise<KeptService | null> {
   using line = new TaskProgress(context);
   let last: KeptService | null = null;

@@ -9,7 +9,7 @@ import { attribute } from "./release_author.ts";
 
 const RECENT_CALL_MS = 1 * HOUR;
 
-/** Removes a cluster-managed service from all nodes. With `species`, removes only that version of the service's API. */
+/** Removes a service from all nodes. With `species`, removes only that version of the service's API. */
 export async function removeKept(context: Context, service: string, species?: string): Promise<void> {
   const { agent } = context;
   const before = await agent.kept(service);

@@ -10,7 +10,7 @@ export interface ServiceFacts {
   readonly uses: readonly string[];
   /** Whether it has `[cell.tcp]`, as a database has. @default false */
   readonly isTcp?: boolean;
-  /** A service `elsewhere` is deployed by hand on another node. A `shared` one belongs to production. */
+  /** A service `elsewhere` is another node's own. A `shared` one belongs to production. */
   readonly state: "new" | "deployed" | "removed" | "elsewhere" | "shared";
   /** The nodes that have files of it. */
   readonly filesOn: readonly string[];

@@ -59,7 +59,7 @@ export interface LiveMember {
 }
 
 /**
- * The state of a kept service that no node declares: it still has the package that declared its handlers, or else a
+ * The state of a service that no node declares: it still has the package that declared its handlers, or else a
  * member runs it, only has it, or none has it.
  */
 export type Placement = "unchanged" | "running" | "placed" | "unplaced" | "not kept";
@@ -185,7 +185,7 @@ export class HandlerRegistry {
   }
 
   /**
-   * Keeps the handlers of each kept service that no node is known to declare, as after the removal of its only node.
+   * Keeps the handlers of each service that no node is known to declare, as after the removal of its only node.
    * Publishers would otherwise drop its events until they hear from its next node. `packages` are those that declared
    * its handlers last.
    */

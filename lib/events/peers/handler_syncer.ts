@@ -25,7 +25,7 @@ export interface EventCluster {
   link(): EventTransport | "away" | "alone";
   /** Whether the node is "alone" because it has left a cluster to which it can return. */
   hasLeft?(): boolean;
-  /** Tells whether a kept service still has one of `packages`, or else whether one of `members` or this node has it. */
+  /** Tells whether a service still has one of `packages`, or else whether one of `members` or this node has it. */
   placementOf?(service: string, packages: readonly string[], members: ReadonlySet<string>): Placement;
   /** Notified when members or the network change. */
   readonly changed: Notifier;

@@ -27,7 +27,7 @@ export interface HandOverPorts {
    * unless they are drained.
    */
   successors(): Promise<string[]>;
-  /** Whether a service is a kept service, which the cluster places itself and so can start on another node. */
+  /** Whether a service has a placement, so that the cluster can start it on another node. */
   isKept(service: string): boolean;
 }
 

@@ -45,7 +45,7 @@ export interface Spread {
   readonly refusals: readonly { readonly node: string; readonly reason: string }[];
 }
 
-/** Stores the packages and sealed settings of kept services, and transfers them between nodes. */
+/** Stores the packages and sealed settings of services, and transfers them between nodes. */
 export class ArtifactManager {
   readonly settings: SealedSettings;
   readonly retained: RetainedSecrets;
@@ -140,7 +140,7 @@ export class ArtifactManager {
     return this.#prefetcher.settled();
   }
 
-  /** Removes old files of settings that neither a kept release nor one on this node needs. */
+  /** Removes old files of settings that neither a release of the cluster nor one on this node needs. */
   prune(): void {
     const kept = this.#kept.flatMap(({ settings }) => settings ?? []);
     this.#store.prune(new Set([...kept, ...this.options.cluster.deployedSettings()]));

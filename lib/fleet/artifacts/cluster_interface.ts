@@ -24,16 +24,16 @@ export interface KeptArtifactSet extends ArtifactSet {
 export interface ClusterPort {
   /** This node. */
   self(): Reader;
-  /** Returns the other live nodes whose version supports kept services. */
+  /** Returns the other live nodes whose version supports the fleet. */
   others(): readonly Reader[];
-  /** The nodes that may run a kept service by its current conditions, alive or not. */
+  /** The nodes that may run a service by its current conditions, alive or not. */
   readersOf(service: string): readonly Reader[];
   /**
    * Reports whether `node` accepts the authors of the service's records as managers. Only such nodes store its
    * artifacts.
    */
   isObeyedBy(service: string, node: string): boolean;
-  /** Reports whether a package belongs to a kept release whose authors this node accepts as managers. */
+  /** Reports whether a package belongs to a release of the cluster whose authors this node accepts as managers. */
   keeps(sha256: string): boolean;
   /** The id of a service's first release, if that has failed and no other has come since. */
   failedFirstOf(service: string): string | undefined;

@@ -1,5 +1,5 @@
 /**
- * Distributes the parts of a kept service that do not fit into its record: its package, variables and secrets. A record
+ * Distributes the parts of a service that do not fit into its record: its package, variables and secrets. A record
  * is limited to 900 bytes and is sent to every node. So it contains only hashes, and the content is transferred between
  * the nodes that need it.
  *
@@ -19,7 +19,7 @@
  * readers may be gone by the time it has to start the service. Readers are never removed from the list, so `cell secret
  * ls` can show which secrets a removed node could read.
  *
- * **Services that are not kept** store their secrets in the same files, with their node as the only listed reader. A
+ * **A node's own services** store their secrets in the same files, with their node as the only listed reader. A
  * manager that takes such a service over gets a copy (`PeerApi.takeoverSettings`) without being listed as a reader.
  *
  * **Invariants.** Plaintext exists only in memory. A stored envelope's key is wrapped only for the X25519 key in the

@@ -94,7 +94,7 @@ export class AppJournal {
     });
   }
 
-  /** Returns the records of an application's unfinished deploy, one per kept service. See `#withContinued`. */
+  /** Returns the records of an application's unfinished deploy, one per service. See `#withContinued`. */
   #pendingOf(app: string): AppRecord[] {
     return this.members().filter((one) => one.app === app && one.isPending && one.isKept)
       .map(({ service }) => this.#withContinued(this.latest(service)!));
@@ -180,7 +180,7 @@ export class AppJournal {
 
   /**
    * Returns the number that distinguishes this service from removed services of the same name (see `lifeOf`). For a
-   * service that is not kept, returns the number that its first release will get.
+   * node's own service, returns the number that its first release will get.
    */
   #lifeOf(service: string): number {
     const code = this.core.records.table.get("code", service)?.body;

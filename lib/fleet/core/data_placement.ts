@@ -58,8 +58,8 @@ export function nodesWithWantedData(reports: ReadonlyMap<string, Report>): Membe
 }
 
 /**
- * Returns the reports of the nodes whose files affect placement, in order of priority: files of the kept service,
- * oldest first; then files of a single-node deployment, oldest first; then unused files, most recently used first.
+ * Returns the reports of the nodes whose files affect placement, in order of priority: files of the cluster's service,
+ * oldest first; then files of a node's own service, oldest first; then unused files, most recently used first.
  */
 export function dataReportsOf(size: SizeRecord, reports: Iterable<Report>): Report[] {
   const rankOf = ({ status }: Report): number => (status.isHeld ? 0 : status.isByHand ? 1 : 2);

@@ -8,7 +8,7 @@ import { desiredStateOf } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 import { dataText, leaveDataText, refusal, stoppedText, unfitError } from "./change_refusals.ts";
 
-/** Checks that the kept services can leave this node, for `cell drain`. The caller publishes the record. */
+/** Checks that the services with placement can leave this node, for `cell drain`. The caller publishes the record. */
 export class NodeDrain {
   constructor(private readonly core: FleetState) {}
 

@@ -7,7 +7,7 @@ import type { DesiredState, Plan } from "./service_plan.ts";
 import { desiredStateOf } from "./service_planner.ts";
 import { isPinned, isPinnedTo } from "./pinned_placement.ts";
 
-/** Tells where kept services and their data belong, by the records that this node accepts. */
+/** Tells where services and their data belong, by the records that this node accepts. */
 export class PlacementView {
   constructor(private readonly core: FleetState) {}
 
@@ -19,19 +19,19 @@ export class PlacementView {
     return this.core.membership.get(id)?.name;
   }
 
-  /** The records of a kept service, without the cost of placing it; undefined for any other name. */
+  /** The records of a service, without the cost of placing it; undefined for any other name. */
   desiredState(service: string): DesiredState | undefined {
     const desired = desiredStateOf(service, this.core.records);
     return desired?.code.releases.length && this.#counts(desired) ? desired : undefined;
   }
 
-  /** The plan of a kept service. Undefined for any other service, including one whose first release failed. */
+  /** The plan of a service. Undefined for any other service, including one whose first release failed. */
   plan(service: string): Plan | undefined {
     const plan = this.core.plan(service);
     return plan?.releases.length && this.#counts(plan) ? plan : undefined;
   }
 
-  /** Whether placement may choose node `id` for a kept service. */
+  /** Whether placement may choose node `id` for a service. */
   mayRunOn(service: string, id: string): boolean {
     const node = this.core.membership.get(id);
     const desired = this.desiredState(service);

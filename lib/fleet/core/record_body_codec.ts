@@ -143,7 +143,7 @@ function readCode(reader: ByteReader): CodeRecord {
   }));
   if (phase === "rolling" && releases.length === 0) throw new MalformedError("a roll-out has no release");
   if (phase === "removed" && releases.length > 0) throw new MalformedError("a removed service has releases");
-  // A node would mistake such a release for a single-node deployment, and never remove it.
+  // A node would mistake such a release for a node's own service, and never remove it.
   if (releases.some(({ id }) => id === NO_VERSION)) throw new MalformedError("a release has no id");
   const failure = phase === "undone" ? { node: readWord(reader), reason: readText(reader) } : undefined;
   const code = { kind: "code", ...lineage, phase, releases, lastNumber, observeMs, failure } as const;

@@ -41,7 +41,7 @@ export const UNHELD_REFRESH_MS = GIVEN_UP_KEPT_MS / 2;
 export const FUTURE_MS_MAX = 10 * MINUTE;
 /** A record dated this far ahead is rejected by every member, so it must have been written while a clock was wrong. */
 const MISDATED_MS = 2 * FUTURE_MS_MAX;
-/** The maximum number of records from one writer: several per service at the limit of kept services. */
+/** The maximum number of records from one writer: several per service at the limit of services. */
 export const WRITER_RECORDS_MAX = 10_000;
 
 /** One entry of the file in which a node keeps its records. */

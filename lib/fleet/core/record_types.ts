@@ -200,7 +200,7 @@ export interface NodeStatus {
   readonly kind: "holding";
   /** Whether the node currently has the service. False once it has given the service up. */
   readonly isHeld: boolean;
-  /** The id of the node's active release; `NO_VERSION` if it has none, or only a single-node deployment. */
+  /** The id of the node's active release; `NO_VERSION` if it has none, or only a node's own service. */
   readonly release: VersionId;
   /** The number of the active release; 0 for none. */
   readonly number: number;
@@ -230,7 +230,7 @@ export interface NodeStatus {
   /** Whether the service is deployed directly on this node instead of being kept by the cluster. */
   readonly isByHand: boolean;
   /**
-   * Whether the cluster-wide service replaced a single-node deployment on this node. If its first release was rolled
+   * Whether the cluster-wide service replaced a node's own service on this node. If its first release was rolled
    * back: whether that deployment still exists.
    */
   readonly isTakenOver: boolean;

@@ -31,7 +31,7 @@ const SUBJECT_HASH_BYTES = 16;
 export class SecretEdits {
   constructor(private readonly core: FleetCore, private readonly changes: ServiceChanges) {}
 
-  /** Returns the latest change of each secret of a kept service that applies to `release`. */
+  /** Returns the latest change of each secret of a service that applies to `release`. */
   latest(service: string, release: VersionId = NO_VERSION): SecretChange[] {
     if (this.core.records.table.group("secret", service).length === 0) return [];
     const plan = this.changes.current(service);

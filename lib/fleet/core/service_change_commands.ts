@@ -60,7 +60,7 @@ import { ROLLBACK_OBSERVE_MS, SECRETS_OBSERVE_MS_MIN } from "./rollback_trial.ts
 import { tiedTo } from "./release_settings.ts";
 import { isPinned, pinnedShares } from "./pinned_placement.ts";
 
-/** The maximum number of kept services in a cluster. */
+/** The maximum number of services in a cluster. */
 export const KEPT_SERVICES_MAX = 1000;
 
 /**
@@ -97,7 +97,7 @@ export class ServiceChanges {
   }
 
   /**
-   * Returns the plan of a kept service that this node may change, or undefined. Records whose writers are not managers
+   * Returns the plan of a service that this node may change, or undefined. Records whose writers are not managers
    * of this node count as absent, because signing a change would vouch for the rest of the record.
    */
   current(service: string): Plan | undefined {
@@ -158,9 +158,9 @@ export class ServiceChanges {
   }
 
   /**
-   * Throws FAILED_PRECONDITION unless a live node, or one that bundles reach, can run the service, and RESOURCE_EXHAUSTED at the limit of kept
-   * services. A service that stays on its nodes may be changed while they are down, so that a leaked secret can be
-   * replaced before they return.
+   * Throws FAILED_PRECONDITION unless a live node, or one that bundles reach, can run the service, and
+   * RESOURCE_EXHAUSTED at the limit of services. A service that stays on its nodes may be changed while they are down,
+   * so that a leaked secret can be replaced before they return.
    */
   assertPlaceable(service: string, sizing: Sizing): void {
     const { context, self } = this.core;

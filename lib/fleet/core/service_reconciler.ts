@@ -201,7 +201,7 @@ export class ServiceReconciler {
     return plan.stranded.length === 0 && plan.shares.keys().some(isUnable);
   }
 
-  /** Cleans up the saved single-node deployment after a successful takeover, and old logs after `cell rm`. */
+  /** Cleans up the saved copy of the node's own service after a successful takeover, and old logs after `cell rm`. */
   #tidy({ plan, self, local }: StepInput): void {
     const { host } = this.options;
     if (local?.canGoBack && plan.releases.length > 0 && !isFirstTrial(plan)) host.endTakeover(this.service);
@@ -404,7 +404,7 @@ export class ServiceReconciler {
     const isNew = !before.isHeld;
     const isByHand = local?.active === NO_VERSION;
     const release = local?.active ?? NO_VERSION;
-    // If a single-node deployment appears after the roll-out, report the current time as `sinceMs` instead of its
+    // If a node's own service appears after the roll-out, report the current time as `sinceMs` instead of its
     // creation time. Placement prefers the oldest files, so its files would otherwise displace the cluster's data.
     const isOld = local !== undefined && (!isByHand || plan.trial !== undefined);
     const isReplaced = before.release !== NO_VERSION && before.release !== release;
@@ -479,8 +479,8 @@ export class ServiceReconciler {
 }
 
 /**
- * Returns this node's status of a service that it does not run for the cluster: whether it has a single-node
- * deployment, and whether it has files.
+ * Returns this node's status of a service that it does not run for the cluster: whether it has a node's own service,
+ * and whether it has files.
  */
 export function unheldStatus(
   service: string,

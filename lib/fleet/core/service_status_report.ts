@@ -34,7 +34,7 @@ import { isPinned, isPinnedTo, isStoppedOn } from "./pinned_placement.ts";
 const NO_NODE_LEFT = "its node has left the cluster. cell deploy starts it anew, and cell rm removes it";
 const SILENT = `it has not reported for ${SILENCE_MS_MAX / SECOND} s`;
 
-/** The status of a kept service, as commands show it. */
+/** The status of a service, as commands show it. */
 export interface ServiceStatusReport {
   readonly service: KeptService;
   /** Whether the service is stable, with no automatic change expected soon. */
@@ -372,7 +372,7 @@ function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): strin
   ];
 }
 
-/** The names of the nodes on which the service was deployed by hand. */
+/** The names of the nodes that have the service as their own. */
 function takenOverOn({ reports }: Plan): string[] {
   return [...reports.values()].filter(({ status }) => status.isTakenOver).map(({ node }) => node.name).sort();
 }

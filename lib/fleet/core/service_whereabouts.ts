@@ -1,6 +1,6 @@
 /**
- * Looks up any service, kept or not, in the records: where it is deployed, where its files are, and why no instance
- * answers.
+ * Looks up any service, also a node's own, in the records: where it is deployed, where its files are, and why no
+ * instance answers.
  */
 import { abbreviatedList, isMinority, NOT_REACHABLE, stageSuffix } from "../../base/mod.ts";
 import type { Whereabouts } from "../../service/agent_api/mod.ts";
@@ -38,7 +38,7 @@ export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
   };
 }
 
-/** Reports whether any node has the service as a single-node deployment instead of a kept service. */
+/** Reports whether any node has the service as its own. */
 export function isDeployedByHand(service: string, core: FleetCore): boolean {
   return reportsOf(service, core.context).values().some(({ status }) => status.isByHand);
 }

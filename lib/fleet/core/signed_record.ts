@@ -10,7 +10,7 @@ import { readBody, writeBody } from "./record_body_codec.ts";
  */
 export const RECORD_BYTES_MAX = 899;
 
-/** The number of extensions that one node can have: one for each kept service, and less than 1 MiB in all. */
+/** The number of extensions that one node can have: one for each service, and less than 1 MiB in all. */
 export const EXTENSION_SLOTS = 1024;
 
 const FORMAT = 1;

@@ -107,7 +107,7 @@ export function recordedClaims(context: PlanContext, self: string): SiteRecord[]
 
 /**
  * Whether the claim of the member `claimant` still counts. An absent node cannot withdraw its claims, so its claims for a
- * kept service count only until the service is removed or a live node has installed a release of it, and so makes claims
+ * service count only until the service is removed or a live node has installed a release of it, and so makes claims
  * of its own.
  */
 export function isStanding(

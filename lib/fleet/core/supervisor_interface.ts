@@ -2,9 +2,9 @@ import type { CopyHint, Release, VersionId } from "./record_types.ts";
 
 /** The state of a service on this node. */
 export interface LocalState {
-  /** The id of the active release; `NO_VERSION` for a single-node deployment. */
+  /** The id of the active release; `NO_VERSION` for a node's own service. */
   readonly active: VersionId;
-  /** The cluster-wide number of the active release; 0 for a release that was deployed by hand. */
+  /** The cluster-wide number of the active release; 0 for a node's own release. */
   readonly number: number;
   /** The id of the cluster's release that this node has started but not yet promoted. */
   readonly candidate: VersionId | undefined;
@@ -27,7 +27,7 @@ export interface LocalState {
    * service's code.
    */
   readonly failure: { readonly reason: string; readonly isOfNode: boolean } | undefined;
-  /** Whether the node can still restore the single-node deployment that a kept release took over. */
+  /** Whether the node can still restore the node's own service that a release of the cluster took over. */
   readonly canGoBack: boolean;
   /** See `SupervisorPort.hasData`. */
   readonly hasData: boolean | undefined;
@@ -67,9 +67,9 @@ export interface Order {
 /**
  * Why the cluster removes a service from a node.
  *
- * - "moved": other nodes run it. A single-node deployment of the service is removed too.
- * - "undone": its first release has failed. A single-node deployment keeps running, or is restored.
- * - "removed": by `cell rm`. The logs are deleted too; a single-node deployment that still runs keeps running.
+ * - "moved": other nodes run it. The node's own service of that name is removed too.
+ * - "undone": its first release has failed. A node's own service keeps running, or is restored.
+ * - "removed": by `cell rm`. The logs are deleted too; a node's own service that still runs keeps running.
  */
 export type Ending = "moved" | "undone" | "removed";
 
@@ -91,7 +91,7 @@ export interface SupervisorPort {
   /** Ends and forgets a service; its data stays. */
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void;
   /**
-   * Discards the single-node deployment that was saved when the cluster took the service over, so that the node can no
+   * Discards the node's own service that was saved when the cluster took the service over, so that the node can no
    * longer go back to it.
    */
   endTakeover(service: string): void;

@@ -62,7 +62,7 @@ interface Other {
 
 /** Polls all nodes again and again until the gateway stops. */
 export class ClusterPoller {
-  /** The kept services: those that the cluster places on nodes and keeps running. */
+  /** The cluster's services. */
   kept: readonly KeptService[] = [];
   /** By node id, the estimated round trip from this node. */
   rttMs: ReadonlyMap<string, number> = new Map();

@@ -136,7 +136,7 @@ export function notifyFile(): string {
 }
 
 /**
- * Returns the path of the file with the records of the services that the cluster keeps running. They override
+ * Returns the path of the file with the records of the cluster's services. They override
  * `state.db`, so a restore replaces both files.
  */
 export function recordsFile(): string {
@@ -149,7 +149,7 @@ export function storeSnapshotFile(): string {
 }
 
 /**
- * Returns the folder with the encrypted variables and secrets of the services that the cluster keeps running. It need
+ * Returns the folder with the encrypted variables and secrets of the cluster's services. It need
  * not exist.
  */
 export function sealedFolder(): string {

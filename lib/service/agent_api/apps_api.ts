@@ -37,7 +37,7 @@ export interface ServiceImports {
   imports: { [service: string]: string[] };
   /** The species of each service whose recorded types the code was built against. */
   species?: { [service: string]: string };
-  /** The same facts for each release of a kept service that this node has beside the current one. */
+  /** The same facts for each release of a service that this node has beside the current one. */
   beside?: { imports: { [service: string]: string[] }; species: { [service: string]: string } }[];
 }
 
@@ -91,6 +91,6 @@ export interface AppsApi {
    * have ended. Throws FAILED_PRECONDITION for any other service.
    */
   deleteStageData(service: string): Promise<void>; // @remote @idempotent
-  /** The imports of the kept services and of those that are deployed on this node, as far as their packages can be read. */
+  /** The imports of the cluster's services and of this node's own, as far as their packages can be read. */
   serviceImports(): Promise<ServiceImports[]>; // @remote @idempotent
 }

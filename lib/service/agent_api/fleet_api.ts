@@ -1,5 +1,5 @@
 /**
- * The agent's methods for kept services, which the cluster places on nodes and keeps running: part of `AgentMethods`.
+ * The agent's methods for the cluster's services: part of `AgentMethods`.
  */
 import type { ScaledDeployRequest } from "./supervision_api.ts";
 import type { Finding } from "./findings_api.ts";
@@ -93,7 +93,7 @@ export interface UndoneRelease {
  */
 export type HolderState = "up" | "waiting" | "starting" | "skipped" | "failed" | "missing" | "leaving" | "stopped";
 
-/** The state of one node's replicas of a service that the cluster keeps running. */
+/** The state of one node's replicas of a service of the cluster. */
 export interface KeptHolder {
   node: string;
   nodeId: string;
@@ -135,7 +135,7 @@ export interface LostChange {
   at: Date;
 }
 
-/** This node's view of a kept service: a service that the cluster places on nodes and keeps running. */
+/** This node's view of a service of the cluster. */
 export interface KeptService {
   name: string;
   /** The service's stage; absent in production. */
@@ -227,9 +227,9 @@ export interface RecordRefusals {
   surplus: number;
 }
 
-/** The desired and the actual state of the cluster's kept services. */
+/** The desired and the actual state of the cluster's services. */
 export interface FleetStatus {
-  /** The kept services, sorted by name. */
+  /** The cluster's services, sorted by name. */
   services: KeptService[];
   /** The nodes, sorted by name. */
   nodes: FleetNode[];
@@ -252,7 +252,7 @@ export interface Whereabouts {
   deployedOn: string[];
   /**
    * The nodes that have the files which the service used last, sorted; empty if this node is one of them. Files of a
-   * direct, single-node deployment count unless this node has such a deployment too.
+   * node's own service count unless this node has it too.
    */
   filesOn: string[];
   /** Whether it has files in `data/` on this node. */
@@ -265,9 +265,9 @@ export interface Whereabouts {
 
 /** A progress report while services are moved off a node. */
 export interface DrainProgress {
-  /** Kept services that still run on the node. The last step has none. */
+  /** Services with placement that still run on the node. The last step has none. */
   remaining: string[];
-  /** Services that were deployed there by hand: a drain leaves them alone. */
+  /** Its own services, and those without placement: a drain leaves them alone. */
   byHand: string[];
 }
 
@@ -281,17 +281,17 @@ export interface NodeExposure {
 }
 
 /**
- * The methods of the service `nucleus` that are about kept services. For a kept service, `deploy`, `scale`, `stop`,
- * `restart`, `remove` and `follow` also apply to the whole cluster.
+ * The methods of the service `nucleus` that are about the cluster's services. For such a service, `deploy`, `scale`,
+ * `stop`, `restart`, `remove` and `follow` also apply to the whole cluster.
  */
 export interface FleetApi {
-  /** All kept services and nodes. */
+  /** All services and nodes. */
   fleet(): Promise<FleetStatus>; // @remote @idempotent
   /** Says of each node whether it is public, and behind which router it is. */
   nodeExposures(): Promise<NodeExposure[]>; // @remote @idempotent
   /** Returns the ids of the nodes that come and go: laptops, and nodes that this agent has seen return repeatedly. */
   intermittentNodes(): Promise<string[]>; // @remote @idempotent
-  /** Returns the state of a service that the cluster keeps running; null for any other name. */
+  /** Returns the state of a service of the cluster; null for any other name. */
   kept(service: string): Promise<KeptService | null>; // @remote @idempotent
   /** Returns where a service is deployed and has files, according to the nodes' records. */
   whereabouts(service: string): Promise<Whereabouts>; // @remote @idempotent

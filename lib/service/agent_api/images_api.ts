@@ -25,7 +25,7 @@ export interface ImageProgress {
   totalBytes: number;
 }
 
-/** A live node that should have the image of a kept service. */
+/** A live node that should have the image of a service. */
 export interface ImageNode {
   id: string;
   /** Whether the service is placed there now. Other nodes have the image in order to take over. */

@@ -10,7 +10,7 @@ export const CANARY_VARIABLE = "CELL_CANARY";
  */
 export const CANARY_SPECIES_VARIABLE = "CELL_CANARY_SPECIES";
 
-/** The cluster-wide number of a kept service's release. The node's own number for it may be higher. */
+/** The cluster-wide number of a service's release. The node's own number for it may be higher. */
 export const KEPT_RELEASE_VARIABLE = "CELL_KEPT_RELEASE";
 
 /** The `Origin` of a release that was installed from a registry, as JSON. */

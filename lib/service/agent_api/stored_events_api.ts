@@ -46,8 +46,8 @@ export interface StoredEventsApi {
   /** Moves this node's events and dead letters to another node, and then yields once. A cancel does not stop it. */
   handOverEvents(): AsyncGenerator<HandOverResult, void, void>; // @remote
   /**
-   * Returns at once, and runs `handOverEvents` when the kept services have left this drained node. The agent retries
-   * after a failure.
+   * Returns at once, and runs `handOverEvents` when the services with placement have left this drained node. The agent
+   * retries after a failure.
    */
   handOverAfterDrain(): Promise<void>; // @remote @idempotent
   /** The dead letters of each node that this one manages. */

@@ -3,19 +3,19 @@ import { answerWithin, CellError, didYouMean, MS } from "../../base/mod.ts";
 import type { AgentClient } from "./connect_to_agent.ts";
 
 /**
- * The timeout for listing the cluster-managed services when the list only improves a message. It is short, because a
+ * The timeout for listing the cluster's services when the list only improves a message. It is short, because a
  * newly started agent listens to gossip for seconds before it answers.
  */
 const HINT_MS_MAX = 300 * MS;
 
-/** Returns the cluster-managed (kept) service of this name; null if there is none. */
+/** Returns the cluster's service of this name; null if there is none. */
 export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
   return await agent.kept(service);
 }
 
 /**
- * Returns the cluster-managed (kept) service of this name. Throws NOT_FOUND with similar names or, for a service that
- * was deployed to a single node, with advice on making it a kept service.
+ * Returns the cluster's service of this name. Throws NOT_FOUND, which has similar names or says that the service is a
+ * node's own.
  */
 export async function requireKept(agent: AgentClient, service: string): Promise<KeptService> {
   const { services } = await agent.fleet();
@@ -31,14 +31,14 @@ export async function requireKept(agent: AgentClient, service: string): Promise<
 }
 
 /**
- * Returns the cluster-managed (kept) services, or none if the agent does not answer promptly. Use it where the list
+ * Returns the cluster's services, or none if the agent does not answer promptly. Use it where the list
  * only improves a message.
  */
 export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
   return (await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX))?.services ?? [];
 }
 
-/** Returns the names of the cluster-managed (kept) services, or none if the agent does not answer promptly. */
+/** Returns the names of the cluster's services, or none if the agent does not answer promptly. */
 export async function keptNames(agent: AgentClient): Promise<string[]> {
   return (await keptAtOnce(agent)).map(({ name }) => name);
 }

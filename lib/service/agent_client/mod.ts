@@ -6,7 +6,7 @@
  * no way to the other machine, and every method that is meant for others works there as it does here. Turned down: a
  * parameter for the node on every method, which the agent would have to pass on one by one.
  *
- * The questions that many commands ask are here too: about kept services (`fleet_queries.ts`), about where a service
+ * The questions that many commands ask are here too: about services (`fleet_queries.ts`), about where a service
  * runs (`service_elsewhere_hints.ts`), and one question to many nodes (`ask_nodes.ts`). None of them prints.
  *
  * **An agent's version is checked here, and nowhere else** (`agent_versions.ts`). Connecting to an agent that is too old

@@ -1,7 +1,7 @@
 import type { KeptService, NodeStatus, ServiceStatus } from "../agent_api/mod.ts";
 
 /**
- * A service's status for people. A node also stops its part of a kept service that nobody has stopped: it is "waiting"
+ * A service's status for people. A node also stops its part of a service that nobody has stopped: it is "waiting"
  * while the service runs nowhere, as for its data, and on "standby" while it runs elsewhere or sleeps.
  */
 export type ShownStatus = Omit<ServiceStatus, "state"> & { state: ServiceStatus["state"] | "waiting" | "standby" };
@@ -18,7 +18,7 @@ export async function shownNodeStatus(
   return { ...status, services: status.services.map((service) => shownStatus(service, kept)) };
 }
 
-/** Returns the status of a service on one node, given the services that the cluster keeps. */
+/** Returns the status of a service on one node, given the cluster's services. */
 export function shownStatus(status: ServiceStatus, kept: readonly KeptService[]): ShownStatus {
   const own = status.state === "stopped" ? kept.find(({ name }) => name === status.name) : undefined;
   if (own === undefined || own.isStopped) return status;

@@ -1,4 +1,6 @@
-/** A kept service that three agents scale together. Its demand is a custom metric, so that a busy machine does not change it. */
+/**
+ * A service that three agents scale together. Its demand is a custom metric, so that a busy machine does not change it.
+ */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import type { ScalingReport } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";

@@ -1,4 +1,4 @@
-/** The service that the stories of kept services deploy, a caller of it, and the conditions that they wait for. */
+/** The service that the stories of services deploy, a caller of it, and the conditions that they wait for. */
 import type { FleetStatus, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, until } from "../../harness/mod.ts";
 
@@ -48,7 +48,7 @@ export async function failuresDuring(node: ClusterNode, change: () => Promise<vo
   }
 }
 
-/** Waits until `node` knows hello as a kept service for which `holds` is true. */
+/** Waits until `node` knows hello in a state for which `holds` is true. */
 export async function untilKept(
   node: ClusterNode,
   holds: (kept: KeptService) => boolean,

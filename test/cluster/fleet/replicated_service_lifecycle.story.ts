@@ -1,4 +1,4 @@
-/** The life of a kept service on three real agents. Each test goes on where the one before has ended. */
+/** The life of a service on three real agents. Each test goes on where the one before has ended. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { startRealisticCluster } from "../../harness/realistic_cluster.ts";

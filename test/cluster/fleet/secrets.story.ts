@@ -1,4 +1,4 @@
-/** Packages and secrets of a kept service on real agents. Each test goes on where the one before has ended. */
+/** Packages and secrets of a service on real agents. Each test goes on where the one before has ended. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** A service that is not kept. Each test goes on where the one before has ended. */
+/** A service on one node. Each test goes on where the one before has ended. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** A kept service from a single machine into a cluster and out again. Each test goes on where the one before has ended. */
+/** A service from a single machine into a cluster and out again. Each test goes on where the one before has ended. */
 import { afterAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Tests `--parallel` and `--canary` of a kept service on one machine: the refusals, and later changes. */
+/** Tests `--parallel` and `--canary` of a service on one machine: the refusals, and later changes. */
 import { expect, test } from "bun:test";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { MINUTE } from "../../../lib/base/mod.ts";

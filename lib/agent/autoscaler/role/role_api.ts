@@ -1,4 +1,4 @@
-/** The scaling policies of the services on this role's node, and of the services that the cluster keeps. */
+/** The scaling policies of the services on this role's node, and of the cluster's services. */
 
 /** The bounds and targets of a service. Each target is per instance. */
 export interface ScalingPolicy {
@@ -6,7 +6,7 @@ export interface ScalingPolicy {
   cell_name: string;
   /** The minimum instance count. With 0, an idle service sleeps. */
   min_instances?: number;
-  /** The maximum instance count: in the whole cluster for a kept service, otherwise on this node. */
+  /** The maximum instance count: in the whole cluster, or on this node for a node's own service. */
   max_instances?: number;
   /** The CPU target in percent of one core: 70.0 is 70 %. */
   target_cpu?: number;

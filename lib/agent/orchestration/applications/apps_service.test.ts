@@ -7,7 +7,9 @@ import { AppsService } from "./apps_service.ts";
 
 eachInHome(() => initHome());
 
-/** The answer of a node that stores these packages of `shop`. `kept` is the current one, if the service is kept. */
+/**
+ * The answer of a node that stores these packages of `shop`. `kept` is the current one, if the cluster has the service.
+ */
 function importsWith(stored: string[], kept?: string): Promise<ServiceImports[]> {
   const store = { services: () => [{ name: "shop", releases: stored.map((sha256) => ({ package: sha256 })) }] };
   const fleet = {

@@ -19,7 +19,7 @@ interface Prefetch {
   readonly retryAtMs: number;
 }
 
-/** Pulls the images of the kept services that this node may have to take over, before it needs them. */
+/** Pulls the images of the cluster's services that this node may have to take over, before it needs them. */
 export class KeptImages {
   readonly #prefetches = new Map<string, Prefetch>();
   readonly #delayed = new Set<string>();
@@ -83,7 +83,7 @@ export class KeptImages {
     );
   }
 
-  /** Fetches the package of a kept service's release, if this node lacks it. Throws NOT_FOUND if no node sends it. */
+  /** Fetches the package of a service's release, if this node lacks it. Throws NOT_FOUND if no node sends it. */
   async holdPackage(service: string, sha256: string): Promise<void> {
     if (imagesOf(sha256) !== undefined || this.fleet.current(service)?.package !== sha256) return;
     await this.artifacts.manager.hold({ service, package: sha256 }).catch((cause: unknown) => {

@@ -69,7 +69,7 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
 
 /**
  * Connects the fleet, which knows releases and conditions, with `lib/fleet/artifacts`, which transfers packages
- * and seals settings. The key is created on first use, so a single machine without secrets or kept services has none.
+ * and seals settings. The key is created on first use, so a single machine without secrets or services has none.
  */
 export class FleetArtifacts implements ArtifactsPort {
   #key: SealKey | undefined;

@@ -47,7 +47,7 @@ export interface LocalCommandRedirectOptions {
 
 /**
  * Redirects the agent's single-node methods, such as `scale`, to the cluster when they name a service that the cluster
- * manages (a kept service). The cluster would revert a local change at once, so even old scripts must act on the
+ * has. The cluster would revert a local change at once, so even old scripts must act on the
  * cluster.
  */
 export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled">, Pick<FleetApi, "changeOn"> {
@@ -144,7 +144,8 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     const { fleet, others, isHere } = this.options;
     await this.#untilFailedOver(service);
     const instances = await others.lookup(service).catch((error: unknown) => {
-      // For a stopped service, replace the lookup's error: it advises `--on`, which is refused for kept services.
+      // For a stopped service, replace the lookup's error: it advises `--on`, which is refused for services with
+      // placement.
       throw this.#stoppedError(service) ?? error;
     });
     if (instances.length > 0 || isHere(service)) return instances;
@@ -211,7 +212,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     return notStartedError("UNAVAILABLE", message);
   }
 
-  /** Returns the error for a kept service if it is stopped. */
+  /** Returns the error for a service if it is stopped. */
   #stoppedError(service: string): CellError | undefined {
     const { fleet } = this.options;
     if (!fleet.plan(service)?.size.isStopped) return undefined;

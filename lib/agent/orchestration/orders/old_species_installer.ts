@@ -1,5 +1,5 @@
 /**
- * Installs the old species of a kept service on this node: earlier, incompatible API versions that still serve their
+ * Installs the old species of a service on this node: earlier, incompatible API versions that still serve their
  * callers. They are stored as active releases with lower local numbers than the current release, because local callers
  * and the agent treat the highest number as the newest.
  */

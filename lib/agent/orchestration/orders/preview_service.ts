@@ -138,7 +138,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   }
 
   /**
-   * Describes the single-node deployment that a service's first cluster-managed release would replace. That deployment
+   * Describes the node's own service that a service's first cluster-wide release would replace. That deployment
    * may be on this node or on another.
    */
   async #takenOver({ service, env }: KeepRequest): Promise<Current | undefined> {

@@ -4,7 +4,7 @@ import { setBounded } from "../../../base/mod.ts";
 export const RECENT_FAILURES_MAX = 256;
 
 /**
- * Stores the full texts of this node's latest failures of kept services. They end with a worker's last log lines, which
+ * Stores the full texts of this node's latest failures of services. They end with a worker's last log lines, which
  * may contain secrets, so only nodes in the `managers` setting may read them. They outlive the logs of a first release
  * that was rolled back.
  */

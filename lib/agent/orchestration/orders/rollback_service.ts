@@ -4,7 +4,10 @@ import type { Fleet } from "../../../fleet/mod.ts";
 import { historyOf, type LocalServices, rollBack } from "../../services/mod.ts";
 import { deployedByHand } from "./takeover.ts";
 
-/** Handles `releases`, `rollback` and `undoRelease` for services that are not kept, and forwards other rollbacks to the cluster. */
+/**
+ * Handles `releases`, `rollback` and `undoRelease` for a node's own services, and forwards other rollbacks to the
+ * cluster.
+ */
 export class RollbackService implements Pick<FleetApi, "releases" | "rollback" | "undoRelease"> {
   readonly overrides = ["rollback", "undoRelease"];
 

@@ -1,5 +1,5 @@
 /**
- * A service's first cluster-wide (kept) release replaces its single-node deployment. That release may pass here and
+ * A service's first cluster-wide release replaces the node's own service. That release may pass here and
  * fail on another node, so the deployment is remembered until the roll-out has ended. The functions throw like
  * `StateStore`.
  */
@@ -8,7 +8,8 @@ import type { LocalServices } from "../../services/mod.ts";
 import { type ReleaseCode, settingsOf, type StateStore, type StoredService } from "../../../state/mod.ts";
 
 /**
- * Remembers a single-node deployment before a kept release replaces it. Does nothing if the takeover has already begun.
+ * Remembers a node's own service before a release of the cluster replaces it. Does nothing if the takeover has already
+ * begun.
  */
 export function beginTakeover(store: StateStore, service: StoredService): void {
   if (hasKeptActive(service) || isUnchanged(service)) return;
@@ -35,7 +36,7 @@ export function adoptReleases(store: StateStore, service: StoredService, wanted:
   return true;
 }
 
-/** Restores the single-node deployment, unless a newer one has replaced it. The caller reloads the service. */
+/** Restores the node's own service, unless a newer one has replaced it. The caller reloads the service. */
 export function undoTakeover(store: StateStore, service: StoredService): void {
   const { name, earlier: { beforeTakeover } } = service;
   if (beforeTakeover === undefined) return;

@@ -38,8 +38,9 @@ interface Watch {
 }
 
 /**
- * Watches the kept services that have old species or a canary. It publishes them to local callers, counts the calls of
- * each species, and gives a canary's trial the calls of other nodes to compare with. Other services cost nothing.
+ * Watches the cluster's services that have old species or a canary. It publishes them to local callers, counts the
+ * calls of each species, and gives a canary's trial the calls of other nodes to compare with. Other services cost
+ * nothing.
  */
 export class SpeciesMonitor {
   readonly #watches = new Map<string, Watch>();

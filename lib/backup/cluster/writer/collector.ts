@@ -31,7 +31,7 @@ interface Attempts {
 }
 
 /**
- * Copies into the writer's home the things that only other nodes have: the packages, local images and settings of kept
+ * Copies into the writer's home the things that only other nodes have: the packages, local images and settings of
  * services, and the store's keys. The writer uploads them from there.
  */
 export class Collector implements Disposable {

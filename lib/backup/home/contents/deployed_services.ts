@@ -61,7 +61,7 @@ export function sealedServicesIn(folder: string): string[] {
   return servicesWith(folder, "sealed");
 }
 
-/** Returns the services in the `state.db` of `folder` that the cluster places on nodes (kept services). */
+/** Returns the services in the `state.db` of `folder` that belong to the cluster. */
 export function keptServicesIn(folder: string): string[] {
   return servicesWith(folder, "kept");
 }
@@ -71,7 +71,10 @@ function servicesWith(folder: string, mark: keyof ReleaseMarks): string[] {
     .map(({ name }) => name);
 }
 
-/** Returns the intact packages that a rollback may need. On a node with kept services, that includes every package. */
+/**
+ * Returns the intact packages that a rollback may need. On a node with services of the cluster, that includes every
+ * package.
+ */
 function heldPackages(scratch: string): Set<string> {
   const folder = join(home(), PACKAGES);
   if (!existsSync(folder)) return new Set();

@@ -5,7 +5,7 @@ import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "sealed";
 
-/** Secrets and the variables of kept services, saved in encrypted form. Decrypting them needs the node's keys. */
+/** Secrets and the variables of services, saved in encrypted form. Decrypting them needs the node's keys. */
 export const SEALED: BackupStore = {
   names: [FOLDER],
 

@@ -53,7 +53,7 @@ export class FakeSupervisor implements SupervisorPort {
   isDiskFull = false;
   instances: FakeInstance[] = [];
   heldBack = new Set<string>();
-  /** Deployments by hand that are being taken over. */
+  /** The node's own services that are being taken over. */
   readonly takeovers = new Map<string, Deployed>();
   readonly #failures = new Map<string, string>();
   readonly #observed = new Set<string>();

@@ -74,7 +74,7 @@ export class SimulatedFleet {
     return this.nodes.filter(({ isUp }) => isUp);
   }
 
-  /** The nodes that are up and know kept services. */
+  /** The nodes that are up and know the fleet. */
   get fleetAgents(): SimulatedAgent[] {
     return this.up.filter(({ isMute }) => !isMute);
   }
