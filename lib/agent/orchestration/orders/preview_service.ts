@@ -82,7 +82,13 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       ...variables.warnings,
       ...forcedOverlapWarnings(before?.package, request),
     ];
-    return { ...preview, ...warnings.length > 0 && { warnings }, sandboxWarnings: [...sandbox?.warnings ?? []] };
+    const isDown = isPinned(sizing) && this.local.supervisor.core.service(service)?.state === "down";
+    return {
+      ...preview,
+      ...warnings.length > 0 && { warnings },
+      sandboxWarnings: [...sandbox?.warnings ?? []],
+      isDown,
+    };
   }
 
   async previewRollback(service: string, to?: number): Promise<DeployPreview> {
