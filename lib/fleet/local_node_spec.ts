@@ -68,7 +68,7 @@ function fittingManagers(managers: readonly string[], log: (line: string) => voi
   if (fitting.length === managers.length) return managers;
   if (managers.includes("*")) return ["*"];
   log(
-    `warn: only the first ${fitting.length} managers of node.toml can change kept services here: the list is too long`,
+    `warn: only the first ${fitting.length} managers of node.toml can change services here: the list is too long`,
   );
   return fitting;
 }

@@ -242,7 +242,7 @@ async function tokenCandidates(): Promise<Candidate[]> {
   }));
 }
 
-/** Services of this node, and those that the cluster keeps on any node. */
+/** Services of this node, and those that the cluster has on any node. */
 async function deployedCandidates(): Promise<Candidate[]> {
   const [here, kept] = await Promise.all([deployedServices(), keptCandidates()]);
   return [...here.filter(({ name }) => !kept.some(({ value }) => value === name)).map(aboutDeployed), ...kept];

@@ -75,7 +75,7 @@ export interface ServiceRow extends Rates {
   wanted: number;
   /**
    * The service's `--keep` value, the replicas that the cluster maintains: "3", "every-node". Null for a service that
-   * was deployed or run by hand.
+   * is a node's own, or runs under `cell run`.
    */
   keep: string | null;
   notes: string[];

@@ -57,7 +57,7 @@ export interface PreviewApi {
   /** The changes of `FleetApi.rollback` to the package's settings and to the variables. Throws NOT_FOUND as that does. */
   previewRollback(service: string, to?: number): Promise<DeployPreview>; // @remote @idempotent
   /**
-   * Returns the access list and sandbox settings of a service's newest release. Null unless the service is kept by the
+   * Returns the access list and sandbox settings of a service's newest release. Null unless the service belongs to the
    * cluster, or was deployed to this node from files.
    */
   guards(service: string): Promise<ServiceGuards | null>; // @remote @idempotent
