@@ -531,7 +531,6 @@ test("deploy --on sends the package there and follows it there", async () => {
   cluster.agent("vps").answers.sandboxes = () => [];
   const deployed = await cluster.cell(["deploy", "hello.ts", "-i", "2", "--on", "vps"]);
   expect(deployed).toMatchObject({ exit: 0, stdout: "" });
-  expect(deployed.stderr).toContain("sending hello to vps\n");
   expect(deployed.stderr).toContain("hello is deployed on vps: release 1, 2 instances up");
   const [{ args: [request] } = { args: [] }] = cluster.askedOf("deploy", "vps");
   const { package: sha256 } = request as { package: string };
@@ -539,26 +538,20 @@ test("deploy --on sends the package there and follows it there", async () => {
   expect(cluster.askedOf("deploy")).toHaveLength(1);
 });
 
-test("deploy --spread gives every node that is alive its share, and says what went where", async () => {
-  cluster.agent("mute").services.set("hello", 1);
-  const spread = await cluster.cell(["deploy", "hello.ts", "--spread", "region", "--replicas", "5", "--min", "3"]);
-  expect(spread.exit).toBe(0);
-  expect(spread.stdout.split("\n").map((line) => line.trim().split(/ {2,}/))).toEqual([
-    ["NODE", "REGION", "INSTANCES", "RELEASE", "RESULT"],
-    ["pi", "eu/attic", "2", "1", "2 instances up"],
-    ["board", "eu/cellar", "1", "1", "1 instance up"],
-    ["vps", "us", "2", "1", "2 instances up"],
-    [""],
-  ]);
+const SPREAD = ["deploy", "gateway", "--spread", "node", "-i", "3"];
+
+test("deploy --spread gives every node that is alive its share of a role, and says what went where", async () => {
+  cluster.agent("mute").services.set("gateway", 1);
+  const { exit, stderr } = await cluster.cell(["deploy", "gateway", "--spread=region", "--replicas=5", "--min=3"]);
+  expect(exit).toBe(0);
   expect(cluster.askedOf("deploy").map(({ node, args: [request] }) => [node, request]).sort()).toMatchObject([
     ["board", { replicas: 1, minReplicas: 1 }],
     ["pi", { replicas: 2, minReplicas: 1 }],
     ["vps", { replicas: 2, minReplicas: 1 }],
   ]);
-  expect(spread.stderr).toContain("\nwithout a share: mute (suspect), dead (failed)\n");
-  expect(spread.stderr).toContain(
-    "hello also runs on mute, which this deploy does not include: cell rm hello --on NODE",
-  );
+  expect(stderr).toContain("gateway is deployed on vps: release 1, 2 instances up");
+  expect(stderr).toContain("dead is failed, and gets no instance");
+  expect(stderr).toContain("gateway also runs on mute, which this deploy does not include: cell rm gateway --on NODE");
 });
 
 test("deploy --spread gives a share to a node that refutes its suspicion at once", async () => {
@@ -569,7 +562,7 @@ test("deploy --spread gives a share to a node that refutes its suspicion at once
     const state = performance.now() < refutedAtMs ? "suspect" : "alive";
     return pi.members().map((member) => member.name === "vps" ? { ...member, state } : member);
   };
-  expect((await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3"])).exit).toBe(0);
+  expect((await cluster.cell(SPREAD)).exit).toBe(0);
   expect(cluster.askedOf("deploy").map(({ node }) => node).sort()).toEqual(["board", "pi", "vps"]);
 });
 
@@ -577,80 +570,51 @@ test("when a node fails, the error says which and why, and what was done on the 
   cluster.agent("board").answers.deploy = () => {
     throw new CellError("RESOURCE_EXHAUSTED", "the disk is full");
   };
-  const spread = await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3", "--json"]);
+  const spread = await cluster.cell([...SPREAD, "--json"]);
   expect(spread.exit).toBe(1);
-  expect(JSON.parse(spread.stdout)).toMatchObject({
-    service: "hello",
-    nodes: [
-      { node: "pi", replicas: 1, up: 1, error: null },
-      { node: "board", replicas: 1, up: null, error: { code: "RESOURCE_EXHAUSTED", message: "the disk is full" } },
-      { node: "vps", replicas: 1, up: 1, error: null },
-    ],
-  });
-  expect(spread.stderr).toContain(
-    "deploying hello: 1 of 3 nodes failed (board). It is deployed on pi, vps. Deploy it again when that is fixed: ",
-  );
-  expect(spread.stderr).toEndWith("\nboard: the disk is full\n");
+  const { nodes, skipped } = JSON.parse(spread.stdout);
+  expect(nodes).toMatchObject([{ node: "pi", up: 1 }, { node: "vps", up: 1 }]);
+  expect(skipped.at(-1)).toMatchObject({ node: "board", reason: "the disk is full" });
+  expect(spread.stderr).toContain("gateway lacks its new release on board. Deploy it again when that is fixed");
+  expect(spread.stderr).toEndWith("\n  board: the disk is full\n");
   cluster.agent("board").answers = {
     follow: () => {
-      throw new CellError("ABORTED", "hello@1 is crash-looping\nThe last lines of hello@1:\n  boom");
+      throw new CellError("ABORTED", "gateway@1 is crash-looping");
     },
   };
-  const broken = await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3"]);
-  expect(broken.exit).toBe(1);
-  expect(broken.stdout).toMatch(/^board +eu\/cellar +1 +1 +failed: hello@1 is crash-looping$/m);
-  expect(broken.stderr).toContain("It stays deployed on board: `cell rm hello --on NODE` forgets it.");
-});
-
-test("after a failed roll-out the error says where the old release answers, and never advises to remove it", async () => {
-  for (const name of ["pi", "board", "vps"]) {
-    cluster.agent(name).services.set("hello", 1);
-    cluster.agent(name).answers.follow = () => {
-      throw new CellError("ABORTED", "hello@2 exited with code 1");
-    };
-  }
-  const failed = await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3"]);
-  expect(failed.exit).toBe(1);
-  expect(failed.stderr).toContain("the old release answers on all three.");
-  expect(failed.stderr).not.toMatch(/cell rm|on none/);
+  const broken = await cluster.cell(SPREAD);
+  expect(broken).toMatchObject({ exit: 1, stderr: expect.stringContaining("board: gateway@1 is crash-looping") });
+  expect(broken.stderr).toContain("forget it with cell rm gateway --on board");
 });
 
 test("a roll-out that skips nodes names them, and is no success", async () => {
-  cluster.agent("pi").services.set("hello", 1);
-  const rolled = await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3", "--json"]);
+  cluster.agent("pi").services.set("gateway", 1);
+  const rolled = await cluster.cell([...SPREAD, "--json"]);
   expect(rolled.exit).toBe(1);
   expect(JSON.parse(rolled.stdout).skipped).toMatchObject([{ node: "mute" }, { node: "dead", reason: "failed" }]);
-  expect(rolled.stderr).toContain("but the roll-out skipped mute and dead.");
+  expect(rolled.stderr).toContain("gateway lacks its new release on mute and dead.");
 });
 
-test("what a new version breaks on every node is said once", async () => {
-  for (const name of ["pi", "board", "vps"]) {
-    cluster.agent(name).answers.deploy = () => {
-      throw new CellError("FAILED_PRECONDITION", "breaking", {
-        data: { changes: [{ compatible: false, path: "greet", message: "the method was removed" }] },
-      });
-    };
-  }
-  const refused = await cluster.cell(["deploy", "hello.ts", "--spread", "node", "-i", "3"]);
-  expect(refused.exit).toBe(1);
-  expect(refused.stderr.match(/the method was removed/g)).toHaveLength(1);
-  expect(refused.stderr).toContain("deploying hello: 3 of 3 nodes failed");
-  expect(refused.stderr).toContain("--parallel runs the new beside the old");
+test("a node that would refuse a role stops the deploy before any node has changed", async () => {
+  cluster.agent("vps").answers.previewDeploy = () => {
+    throw new CellError("FAILED_PRECONDITION", "no room");
+  };
+  expect(await cluster.cell(SPREAD)).toMatchObject({ exit: 1, stderr: expect.stringContaining("vps: no room") });
+  expect(cluster.askedOf("deploy")).toEqual([]);
 });
 
 test("options of deploy that contradict each other are wrong usage", async () => {
   for (
     const [args, message] of [
       [["--spread", "moon", "--replicas", "2"], "Allowed choices are region, zone, node"],
-      [["--spread", "node"], "how many? --keep 6"],
-      [["--spread", "node", "-i", "0"], "expected at least 1 replica"],
+      [["--spread", "node"], "how many? Give --instances COUNT, at least 1"],
+      [["--spread", "node", "-i", "0"], "at least 1"],
       [["--spread", "node", "-i", "2", "--replicas", "3"], "give one of them"],
-      [["--spread", "node", "-i", "2", "--on", "vps"], "give one of them"],
-      [["--spread", "node", "-i", "2", "--min", "3"], "--replicas 2 is less than the minimum, 3"],
-      [["--replicas", "2"], "--replicas: write --keep"],
+      [["--spread", "node", "-i", "2", "--on", "vps"], "--on names a node"],
+      [["--spread", "node", "-i", "2", "--min", "3"], "at least 3"],
     ] as const
   ) {
-    const refused = await cluster.cell(["deploy", "hello.ts", ...args]);
+    const refused = await cluster.cell(["deploy", "gateway", ...args]);
     expect(refused, args.join(" ")).toMatchObject({ exit: 2, stdout: "", stderr: expect.stringContaining(message) });
   }
   expect(cluster.askedOf("deploy")).toEqual([]);

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { type CatalogInstance } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, didYouMean, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
@@ -169,7 +169,7 @@ async function sleepingOrNew(agent: AgentClient, service: string): Promise<Catal
   const [{ services }, all] = await Promise.all([agent.status(), agent.discover()]);
   const come = all.filter((instance) => instance.service === service);
   if (come.length > 0 || services.some(({ name }) => name === service)) return come;
-  if ((await findKept(agent, service))?.isStopped) return [];
+  if ((await agent.kept(service))?.isStopped) return [];
   const { absence } = await agent.whereabouts(service);
   if (absence !== null) throw new CellError("UNAVAILABLE", absence);
   const names = new Set([...services.map(({ name }) => name), ...all.map((instance) => instance.service)]);

@@ -1,7 +1,7 @@
 import { CellError } from "../../lib/base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, findKept, surveyData } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { confirm } from "../terminal/confirm.ts";
 
 /**
@@ -24,7 +24,7 @@ export async function confirmKeyChange(
     );
   }
   // Ask even if the current release names no backup, because an earlier release may have written one.
-  if (await findKept(agent, service) === null) return;
+  if (await agent.kept(service) === null) return;
   if (!(await agent.secrets(service)).some(({ name }) => name === BACKUP_KEY_SECRET)) return;
   const keyId = value === null ? undefined : await backupKeyId(service);
   if (value !== null && (await BackupKey.derive(value)).id === keyId) return;

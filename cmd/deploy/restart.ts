@@ -52,7 +52,7 @@ export function command(): AnyCommand {
         const { changeEachService } = await import("./app/each_service.ts");
         services = await changeEachService(service, {
           first: "callees",
-          apply: (one, node) => restart(one, node, detach),
+          apply: (one) => restart(one, undefined, detach),
         });
       } else await restart(service, on, detach);
       if (json) await printJson({ services });

@@ -98,7 +98,7 @@ async function removeApp(
       // A script is not asked, as for a single service.
       if (process.stdin.isTTY) await confirm(`This removes ${nameList(services)} from production.`, yes);
     },
-    apply: (service, on) => remove(program, service, { on, yes: true, isRetained: true }),
+    apply: (service) => remove(program, service, { yes: true, isRetained: true }),
   });
 }
 

@@ -33,10 +33,7 @@ export function command(): AnyCommand {
       if (isAppOperand(service)) {
         assertAppOptions(command, ["detach"]);
         const { changeEachService } = await import("./app/each_service.ts");
-        services = await changeEachService(service, {
-          first: "callers",
-          apply: (one, node) => stop(one, node, detach),
-        });
+        services = await changeEachService(service, { first: "callers", apply: (one) => stop(one, undefined, detach) });
       } else await stop(service, on, detach);
       if (json) await printJson({ services });
     });

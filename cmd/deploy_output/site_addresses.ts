@@ -1,7 +1,7 @@
 import { SECOND } from "../../lib/base/mod.ts";
 import type { Status } from "../../lib/gateway/mod.ts";
 import type { SiteVisit } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { openService } from "../../lib/service/mod.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { say } from "../terminal/stderr.ts";
@@ -16,7 +16,7 @@ type ListenerStatus = Pick<Status, "http" | "sitesNeedToken">;
 /** Prints the URLs of a service with `[cell.http]` and their status, or how to start the gateway that it needs, unless it is stopped. */
 export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
   const sites = (await agent.sites()).filter((site) => site.service === service);
-  if (sites.length === 0 || (await findKept(agent, service))?.isStopped) return;
+  if (sites.length === 0 || (await agent.kept(service))?.isStopped) return;
   const { allowFrom } = sites[0]!;
   if (allowFrom !== undefined) {
     const who = allowFrom.length === 0 ? "all visitors" : `visitors outside ${allowFrom.join(", ")}`;

@@ -1,12 +1,6 @@
 import { CellError, didYouMean, toCellError, UsageError } from "../../lib/base/mod.ts";
 import { findMember } from "../../lib/service/agent_api/mod.ts";
-import {
-  type AgentClient,
-  connectToAgent,
-  connectToOwner,
-  findKept,
-  keptNames,
-} from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, connectToOwner, keptNames } from "../../lib/service/agent_client/mod.ts";
 
 /**
  * Connects to the agent of the node that has a service, or that owns its data. Throws UsageError if several nodes have
@@ -14,10 +8,11 @@ import {
  */
 export async function connectToServiceNode(service: string, on: string | undefined): Promise<AgentClient> {
   await using own = await connectToAgent();
-  const kept = await findKept(own, service);
+  const kept = await own.kept(service);
+  const here = (await own.status()).services.map(({ name }) => name);
+  const isPlaced = kept !== null && !kept.isPinned;
+  if (!isPlaced && (on !== undefined || here.includes(service))) return await connectToAgent({ node: on });
   if (kept === null) {
-    const here = (await own.status()).services.map(({ name }) => name);
-    if (on !== undefined || here.includes(service)) return await connectToAgent({ node: on });
     const { deployedOn, absence } = await own.whereabouts(service);
     if (deployedOn.length > 0) return await connectToAgent({ node: onlyOne(service, deployedOn) });
     if (absence !== null) throw new CellError("UNAVAILABLE", absence);

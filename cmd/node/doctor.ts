@@ -1,13 +1,13 @@
 import { type CheckStatus, examineMachine } from "../../lib/doctor/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { fleetChecks } from "./doctor_fleet_checks.ts";
+import { FLEET_CHECKS } from "./doctor_fleet_checks.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 
 /** `cell doctor` */
-export function command({ roles }: Program): AnyCommand {
+export function command(): AnyCommand {
   return createCommand("doctor", {
     description: "Check what this machine and the home of Cell lack, and say what to do about it.",
     examples: [
@@ -26,7 +26,7 @@ export function command({ roles }: Program): AnyCommand {
         fail: style.red("FAIL"),
       };
       const findings = [];
-      for await (const finding of examineMachine(fleetChecks(roles.map(({ name }) => name)), selfCommand)) {
+      for await (const finding of examineMachine(FLEET_CHECKS, selfCommand)) {
         findings.push(finding);
         if (json) continue;
         await printLines([

@@ -1,30 +1,20 @@
 import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, answeringMembers, askNodes } from "../../lib/service/agent_client/mod.ts";
 import { nameList, SECOND } from "../../lib/base/mod.ts";
 import { type Check, type CheckResult, ok, warn } from "../../lib/doctor/mod.ts";
-import { MIXED_ADVICE, mixedReleases, mixedText } from "../observe/mixed_releases.ts";
 import { refusedText } from "../observe/fleet_status_lines.ts";
 import { tryAgent } from "../options/optional_agent.ts";
 
 /** The timeout for the agent's answer. Another check reports an unresponsive agent. */
 const AGENT_MS_MAX = 2 * SECOND;
 
-/**
- * Returns the checks of `cell doctor` that compare the nodes of the cluster. The code of the built-in `roles` differs
- * between versions of Cell, so it is not compared.
- */
-export function fleetChecks(roles: readonly string[]): Check[] {
-  return [
-    { name: "presets", run: () => withFleet(({ nodes }) => examinePresets(nodes)) },
-    { name: "placement", run: () => withFleet(examineKept) },
-    { name: "same code", run: () => withFleet((fleet, agent) => examineCode(fleet, agent, roles)) },
-  ];
-}
+/** The checks of `cell doctor` that compare the nodes of the cluster. */
+export const FLEET_CHECKS: readonly Check[] = [
+  { name: "presets", run: () => withFleet(({ nodes }) => examinePresets(nodes)) },
+  { name: "placement", run: () => withFleet(examineKept) },
+];
 
-async function withFleet(
-  examine: (fleet: FleetStatus, agent: AgentClient) => CheckResult | Promise<CheckResult>,
-): Promise<CheckResult> {
-  const finding = await tryAgent(AGENT_MS_MAX, async (agent) => await examine(await agent.fleet(), agent));
+async function withFleet(examine: (fleet: FleetStatus) => CheckResult): Promise<CheckResult> {
+  const finding = await tryAgent(AGENT_MS_MAX, async (agent) => examine(await agent.fleet()));
   return finding ?? ok("not checked: no agent of this version answers");
 }
 
@@ -48,11 +38,4 @@ function examineKept(fleet: FleetStatus): CheckResult {
   const refused = refusedText(fleet);
   if (refused !== undefined) return warn(refused, "compare the clocks and versions of the nodes");
   return ok(fleet.services.length === 0 ? "none" : `${fleet.services.length}, as asked for`);
-}
-
-async function examineCode(fleet: FleetStatus, agent: AgentClient, roles: readonly string[]): Promise<CheckResult> {
-  const answers = await askNodes(answeringMembers(await agent.members()), (remote) => remote.status(), AGENT_MS_MAX);
-  const mixed = mixedReleases(answers, new Set([...roles, ...fleet.services.map(({ name }) => name)]));
-  if (mixed.length > 0) return warn(mixed.map(mixedText).join("; "), MIXED_ADVICE);
-  return ok("no service differs between the nodes that answer");
 }

@@ -2,7 +2,8 @@ import { rmSync } from "node:fs";
 import { readRestoreRecord, type RestorePlan, restoreRecordFile } from "../../lib/backup/cluster/restore/mod.ts";
 import { usedServicesOf } from "../../lib/agent/supervisor/mod.ts";
 import { CellError, holdsWithin, MINUTE, MS, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { type AgentClient, connectToAgent, findKept } from "../../lib/service/agent_client/mod.ts";
+import { findService } from "../../lib/deploy/rollout/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { ServiceOutcome } from "../restore/restore_text.ts";
 import { withWaitingUsers } from "../restore/waiting_users.ts";
 import { upCondition } from "../wait/up_condition.ts";
@@ -27,7 +28,7 @@ export async function awaitRestoredServices(): Promise<ServiceOutcome[]> {
   if (await holdsWithin(FAILING_MS_MAX, isTakenOver, { intervalMs: POLL_MS })) rmSync(restoreRecordFile());
   const usedBy = new Map<string, string[]>();
   for (const { name } of outcomes.filter(({ state }) => state === "down")) {
-    const release = (await findKept(agent, name))?.releases[0];
+    const release = (await agent.kept(name))?.releases[0];
     if (release !== undefined) usedBy.set(name, usedServicesOf(release.package));
   }
   return withWaitingUsers(outcomes, usedBy);
@@ -41,9 +42,7 @@ async function awaitService(agent: AgentClient, plan: RestorePlan, name: string)
   let failingSinceMs: number | undefined;
   const look = async (): Promise<ServiceOutcome> => {
     const here = (await agent.status()).services.find((service) => service.name === name);
-    if ((await findKept(agent, name))?.isStopped ?? here?.state === "stopped") {
-      return { name, state: "stopped", reason: null };
-    }
+    if ((await findService(agent, name))?.isStopped) return { name, state: "stopped", reason: null };
     const reason = await upCondition(name).obstacle().catch((error: unknown) => toCellError(error).message);
     if (reason === undefined) return { name, state: "up", reason: null };
     if (here?.state === "down") failingSinceMs ??= performance.now();

@@ -1,5 +1,5 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, keptAtOnce } from "../../lib/service/agent_client/mod.ts";
 import { counted, nameList } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { warnOfNetwork, withNetwork } from "../observe/network_status_notes.ts";
@@ -57,7 +57,7 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
  */
 async function sayWhatComes(): Promise<void> {
   await using agent = await connectToAgent();
-  const kept = await keptNames(agent);
+  const kept = (await keptAtOnce(agent)).filter(({ isPinned }) => !isPinned).map(({ name }) => name);
   if (kept.length > 0) say(`the cluster has ${nameList(kept)}; this node starts its share: cell status --all`);
   else say(stderrStyle().dim("Try: cell deploy hello.ts --instances 3"));
 }

@@ -1,6 +1,6 @@
 import { answerWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { ClusterBackupStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToOwner, findKept } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToOwner } from "../../lib/service/agent_client/mod.ts";
 import { localTime } from "../options/time.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 
@@ -27,7 +27,7 @@ export async function askBackup(
   const status = await agent.clusterBackup();
   if (!status) return status;
   const data = await Promise.all((status.written?.services ?? []).map(async (service) => {
-    if ((await findKept(agent, service))?.isStopped) return [];
+    if ((await agent.kept(service))?.isStopped) return [];
     const asked = askOwner(service, status.place).catch((error: unknown) => toCellError(error).message);
     const answer = await answerWithin(asked, ANSWER_MS_MAX) ?? "its owner does not answer";
     if (typeof answer !== "string") return [answer];

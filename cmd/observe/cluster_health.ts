@@ -3,7 +3,6 @@ import {
   type FleetStatus,
   type KeptService,
   type Member,
-  type NodeStatus,
   shortNodeId,
 } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, askNodes, type NodeAnswer } from "../../lib/service/agent_client/mod.ts";
@@ -17,11 +16,7 @@ import {
   ruleOf,
 } from "../../lib/service/findings/mod.ts";
 import type { HealthReport } from "./health_report.ts";
-import { MIXED_ADVICE, mixedReleases, mixedText } from "./mixed_releases.ts";
 import { refusedText } from "./fleet_status_lines.ts";
-
-/** A node's findings, and what is deployed on it. */
-type NodeReport = NodeStatus & { readonly findings: readonly Finding[] };
 
 /** A finding, its line, and the list in which the report has that line. */
 interface Entry {
@@ -30,38 +25,23 @@ interface Entry {
   readonly list: "problems" | "warnings" | "none";
 }
 
-/**
- * Collects every node's health and adds the cluster-wide checks. The check that nodes run the same code skips the
- * built-in `roles`, whose code differs between versions of Cell.
- */
-export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<HealthReport> {
+/** Collects every node's health and adds the cluster-wide checks. */
+export async function clusterHealth(agent: AgentClient): Promise<HealthReport> {
   const [fleet, members] = await Promise.all([agent.fleet(), agent.members()]);
-  const answers = await askNodes(answeringMembers(members), async (remote) => {
-    const [findings, status] = await Promise.all([remote.findings(), remote.status()]);
-    return { ...status, findings };
-  });
-  return clusterReport(fleet, members, answers, roles);
+  return clusterReport(fleet, members, await askNodes(answeringMembers(members), (remote) => remote.findings()));
 }
 
 /** Judges a cluster by the answers of its nodes. */
 export function clusterReport(
   fleet: FleetStatus,
   members: readonly Member[],
-  answers: readonly NodeAnswer<NodeReport>[],
-  roles: readonly string[],
+  answers: readonly NodeAnswer<Finding[]>[],
 ): HealthReport {
-  const ignored = new Set([
-    ...roles,
-    ...fleet.services.filter(({ release }) => release !== null).map(({ name }) => name),
-  ]);
   const ofFleet = (code: FindingCode, text: string | undefined): Entry[] => text ? [entryOf({ code, text })] : [];
   const entries = [
     ...members.filter(({ state }) => state === "failed").map((one) => entryOf(failureOf(one, members, fleet))),
     ...fleet.services.flatMap(keptEntries),
     ...answers.flatMap(nodeEntries),
-    ...mixedReleases(answers, ignored).map((mixed) =>
-      entryOf({ code: "releases-mixed", service: mixed.service, text: `${mixedText(mixed)}: ${MIXED_ADVICE}` })
-    ),
     ...ofFleet("records-refused", refusedText(fleet)),
   ];
   const linesOf = (list: Entry["list"]): string[] => entries.filter((one) => one.list === list).map(({ line }) => line);
@@ -82,15 +62,15 @@ function keptEntries(kept: KeptService): Entry[] {
   );
 }
 
-function nodeEntries({ member: { name: node }, value, error }: NodeAnswer<NodeReport>): Entry[] {
+function nodeEntries({ member: { name: node }, value, error }: NodeAnswer<Finding[]>): Entry[] {
   if (error?.code === "PERMISSION_DENIED") {
     return [entryOf({ code: "node-unmanaged", node, text: `node ${node} refuses to be asked from here` })];
   }
   if (error !== undefined) {
     return [entryOf({ code: "node-silent", node, text: `node ${node} does not answer: ${error.message}` })];
   }
-  const { healthy } = healthOf(value.findings);
-  return value.findings.map((finding) => {
+  const { healthy } = healthOf(value);
+  return value.map((finding) => {
     const { line, list } = entryOf(finding);
     // An unhealthy node's warnings stand among its problems, as in its own report, since they may be the cause.
     const isListed = !healthy && isInHealth(finding);

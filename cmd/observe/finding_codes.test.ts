@@ -6,7 +6,7 @@ import { findingFamily } from "../../lib/gateway/metrics/metric_families.ts";
 import { ProblemFinder } from "../../lib/gateway/notify/problems.ts";
 import { NodeReportTracker } from "../../lib/gateway/poller/mod.ts";
 import { fakeKept, fakeMember, fakeReport } from "../../lib/gateway/poller/testing/fake_node.ts";
-import type { Finding, FleetStatus, KeptService, NodeStatus } from "../../lib/service/agent_api/mod.ts";
+import type { Finding, FleetStatus, KeptService } from "../../lib/service/agent_api/mod.ts";
 import {
   DEPLOY_RULES,
   FINDING_RULES,
@@ -30,8 +30,7 @@ function consequencesOf(finding: Finding, group: "state" | "kept" | "node"): obj
   const findings = group === "kept" ? [] : [finding];
   const kept: KeptService[] = group === "kept" ? [fakeKept({ pi: "up", vps: "up" }, [finding])] : [];
   const fleet = { services: kept, nodes: [], refused: {} } as unknown as FleetStatus;
-  const value = { ...{ services: [] } as unknown as NodeStatus, findings };
-  const cluster = clusterReport(fleet, [PI], [{ member: PI, value }], []);
+  const cluster = clusterReport(fleet, [PI], [{ member: PI, value: findings }]);
   const tracker = new NodeReportTracker();
   tracker.onReport({ ...group === "state" ? reportInState(finding.code) : fakeReport([]), findings }, [], 0);
   const sources = { catalog: [], kept, missed: new Set<string>(), rttMs: new Map(), usualP99Micros: () => undefined };

@@ -51,7 +51,7 @@ function serviceRow(kept: KeptService, style: Style): string[] {
   ];
   return [
     name,
-    String(keep),
+    kept.isPinned ? "-" : String(keep),
     String(up),
     String(release ?? "-"),
     nameCell(nodes.map(({ node }) => node)),

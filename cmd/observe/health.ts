@@ -2,7 +2,7 @@ import type { Health } from "../../lib/service/agent_api/mod.ts";
 import { withRule } from "../../lib/service/findings/mod.ts";
 import { answerMsOf, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, Deadline, SECOND, UsageError } from "../../lib/base/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
@@ -17,7 +17,7 @@ const KEPT_MS_MAX = 2 * SECOND;
 const UNANSWERED: ReadonlySet<string> = new Set(["DEADLINE_EXCEEDED", "UNAVAILABLE"]);
 
 /** `cell health` */
-export function command({ roles }: Program): AnyCommand {
+export function command(): AnyCommand {
   return createCommand("health", {
     description: "Check that the agent and all deployed services run as configured, and explain each problem.",
     examples: [
@@ -35,7 +35,7 @@ export function command({ roles }: Program): AnyCommand {
     .option("--json", "print one object")
     .action(async ({ all, on, json }) => {
       if (all && on !== undefined) throw new UsageError("--all is every node, --on is one: give one of them");
-      const { warnings, findings, ...health } = await (all ? askCluster(roles.map(({ name }) => name)) : askHealth(on));
+      const { warnings, findings, ...health } = await (all ? askCluster() : askHealth(on));
       const codes = findings.length > 0 && { findings: findings.map(withRule) };
       if (json) await printJson({ ...health, ...all && { warnings }, ...codes });
       else await printLines(healthLines(health));
@@ -45,12 +45,12 @@ export function command({ roles }: Program): AnyCommand {
 }
 
 /** Returns the cluster's health. If the local agent does not answer, that failure is the result. */
-async function askCluster(roles: readonly string[]): Promise<HealthReport> {
+async function askCluster(): Promise<HealthReport> {
   const { clusterHealth } = await import("./cluster_health.ts");
   try {
     await using agent = await new Deadline(ANSWER_MS_MAX)
       .within(connectToAgent({ timeoutMs: ANSWER_MS_MAX }), "connecting to the agent");
-    return await clusterHealth(agent, roles);
+    return await clusterHealth(agent);
   } catch (error) {
     return unanswered(error);
   }

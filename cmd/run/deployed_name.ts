@@ -1,5 +1,5 @@
 import { answerWithin, CellError, nameList, SECOND } from "../../lib/base/mod.ts";
-import { type AgentClient, findKept } from "../../lib/service/agent_client/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { tryAgent } from "../options/optional_agent.ts";
 
 /** The timeout for asking the agent. It is short because `cell run` also works without an agent. */
@@ -21,5 +21,5 @@ export async function assertNotDeployed(service: string): Promise<void> {
 async function deploymentOf(agent: AgentClient, service: string): Promise<string | undefined> {
   const { deployedOn } = await agent.whereabouts(service);
   if (deployedOn.length > 0) return `deployed on ${nameList(deployedOn)}`;
-  return await findKept(agent, service) === null ? undefined : "deployed in the cluster";
+  return await agent.kept(service) === null ? undefined : "deployed in the cluster";
 }

@@ -66,6 +66,8 @@ export class FakeAgent {
   readonly services = new Map<string, number>();
   /** Hashes and sizes of packages that were sent to it. */
   readonly packages = new Map<string, number>();
+  /** The services whose first release was replaced. */
+  readonly #swapped = new Set<string>();
   answers: Answers = {};
   /** Of what it has no method of that name for. */
   readonly #byItself: Answers = {
@@ -122,7 +124,9 @@ export class FakeAgent {
       uptimeMs: 61_000,
       heartbeatMs: 5000,
       network: this.network,
-      services: [...this.services].map(([name, replicas]) => serviceStatus(name, replicas)),
+      services: [...this.services].map(([name, replicas]) =>
+        serviceStatus(name, replicas, this.#swapped.has(name) ? 2 : 1)
+      ),
     };
   }
 
@@ -165,6 +169,7 @@ export class FakeAgent {
   deploy({ service, replicas = 1 }: DeployRequest): unknown {
     const isNew = !this.services.has(service);
     this.services.set(service, replicas);
+    if (!isNew) this.#swapped.add(service);
     return { service, release: isNew ? 1 : 2, action: isNew ? "created" : "swapping", species: SPECIES };
   }
 
@@ -212,7 +217,7 @@ export class FakeAgent {
   leave(): void {}
 }
 
-function serviceStatus(name: string, replicas: number): ServiceStatus {
+function serviceStatus(name: string, replicas: number, number: number): ServiceStatus {
   return {
     name,
     state: replicas === 0 ? "idle" : "up",
@@ -222,7 +227,7 @@ function serviceStatus(name: string, replicas: number): ServiceStatus {
     maxReplicas: null,
     idleMs: 300_000,
     up: replicas,
-    releases: [{ number: 1, species: SPECIES, package: "0".repeat(64), role: "active", createdAt: new Date(0) }],
+    releases: [{ number, species: SPECIES, package: "0".repeat(64), role: "active", createdAt: new Date(0) }],
   };
 }
 

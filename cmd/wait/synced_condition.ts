@@ -1,11 +1,5 @@
 import { CellError, hasReason, nameList } from "../../lib/base/mod.ts";
-import {
-  connectToAgent,
-  type DataSurvey,
-  findKept,
-  noOwnerText,
-  surveyData,
-} from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, type DataSurvey, noOwnerText, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { settledMembers } from "../../lib/store/mod.ts";
 import { hasMajorityWithout, STORE } from "../../lib/store/client/mod.ts";
 import type { Program } from "../command/command.ts";
@@ -37,7 +31,7 @@ export function syncedCondition(program: Program, service: string): Condition {
 /** Throws INVALID_ARGUMENT if a deployed service has no copies to wait for. An unknown one may still be deployed. */
 async function assertHasCopies(service: string): Promise<void> {
   await using agent = await connectToAgent();
-  const kept = await findKept(agent, service);
+  const kept = await agent.kept(service);
   const hasNone = kept === null
     ? (await agent.status()).services.some(({ name }) => name === service)
     : kept.copies === undefined && !kept.isRollingOut;

@@ -1,5 +1,6 @@
 /** A service is up again after a failed deploy, but a script that waits for it means the release that it has deployed. */
 import { CellError, OutcomeError } from "../../lib/base/mod.ts";
+import { isOwn } from "../../lib/deploy/rollout/mod.ts";
 import type { HistoryEntry, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, askNodes } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
@@ -7,8 +8,8 @@ import { EXIT } from "../command/exit_code.ts";
 /** The entries with which a user moves on from a failed release. */
 const LATER_KINDS: readonly string[] = ["deploy", "rollback", "secret", "change"];
 
-/** Throws OutcomeError if the last change of a settled service of this node was undone. */
-export async function assertNotUndone(agent: AgentClient, service: string): Promise<void> {
+/** A node repeats the failure of its own service to each follower, until somebody moves on. */
+async function assertOwnNotUndone(agent: AgentClient, service: string): Promise<void> {
   try {
     await Array.fromAsync(agent.follow(service));
   } catch (error) {
@@ -18,10 +19,12 @@ export async function assertNotUndone(agent: AgentClient, service: string): Prom
 }
 
 /**
- * The same from the cluster's records. Its record names a failed release until the next one, so the nodes' histories
- * tell whether somebody has moved on.
+ * Throws OutcomeError if the last change of a settled service was undone. Its record names a failed release until the
+ * next one, so the nodes' histories tell whether somebody has moved on.
  */
-export async function assertKeptNotUndone(agent: AgentClient, { name: service, undone }: KeptService): Promise<void> {
+export async function assertNotUndone(agent: AgentClient, kept: KeptService): Promise<void> {
+  const { name: service, undone } = kept;
+  if (isOwn(kept)) return await assertOwnNotUndone(agent, service);
   if (undone === null) return;
   const members = answeringMembers(await agent.members());
   const answers = await askNodes(members, (other) => other.history({ service }));

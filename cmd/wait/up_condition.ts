@@ -1,10 +1,11 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { findService, isOwn } from "../../lib/deploy/rollout/mod.ts";
 import { askReports } from "../../lib/deploy/verification/mod.ts";
-import type { KeptService, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, findKept, isAbsent } from "../../lib/service/agent_client/mod.ts";
+import type { KeptService } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import type { Condition } from "./condition.ts";
-import { assertKeptNotUndone, assertNotUndone } from "./undone_deploy.ts";
+import { assertNotUndone } from "./undone_deploy.ts";
 
 const ANSWER_MS_MAX = 2 * SECOND;
 
@@ -36,15 +37,10 @@ export function upCondition(service: string): Condition {
 async function readinessOf(service: string): Promise<Readiness | undefined> {
   try {
     await using agent = await connectToAgent();
-    const kept = await findKept(agent, service);
-    if (kept !== null) {
-      const readiness = await withCrashes(keptReadiness(kept), agent, service, "cluster");
-      if (readiness.obstacle === undefined) await assertKeptNotUndone(agent, kept);
-      return readiness;
-    }
-    const deployed = (await agent.status()).services.find(({ name }) => name === service);
-    const readiness = deployed && await withCrashes(deployedReadiness(deployed), agent, service, "node");
-    if (readiness !== undefined && readiness.obstacle === undefined) await assertNotUndone(agent, service);
+    const kept = await findService(agent, service);
+    if (kept === null) return undefined;
+    const readiness = await withCrashes(keptReadiness(kept), agent, kept);
+    if (readiness.obstacle === undefined) await assertNotUndone(agent, kept);
     return readiness;
   } catch (error) {
     if (isAbsent(error)) return undefined;
@@ -53,46 +49,30 @@ async function readinessOf(service: string): Promise<Readiness | undefined> {
 }
 
 /** A process that ends soon after each start looks ready between its crashes. */
-async function withCrashes(
-  readiness: Readiness,
-  agent: AgentClient,
-  service: string,
-  where: "node" | "cluster",
-): Promise<Readiness> {
+async function withCrashes(readiness: Readiness, agent: AgentClient, kept: KeptService): Promise<Readiness> {
+  const { name: service } = kept;
   if (readiness.obstacle !== undefined || readiness.isAsleep) return readiness;
-  const { reports } = await askReports(agent, [{ service, where }], performance.now());
+  const { reports } = await askReports(
+    agent,
+    [{ service, where: isOwn(kept) ? "node" : "cluster" }],
+    performance.now(),
+  );
   const crash = reports.flatMap(({ crashes }) => crashes).find((one) => one.isRepeating && one.sidecar === undefined);
   return { ...readiness, obstacle: crash && `it keeps crashing: ${crash.reason}. See cell logs ${service}` };
 }
 
-/** The readiness of a service of the cluster. */
+/** The readiness of a deployed service. */
 export function keptReadiness(
   kept: Pick<KeptService, "name" | "isStopped" | "isRollingOut" | "release" | "wanted" | "up" | "problems">,
 ): Readiness {
   const { name, wanted, up, problems } = kept;
   const obstacle = (): string | undefined => {
-    if (kept.isStopped) return stoppedText(name);
+    if (kept.isStopped) return `it is stopped. cell restart ${name} starts it`;
     if (kept.release === null) return `its first release has failed. See cell logs ${name}`;
     if (up < wanted) return [`${up} of ${wanted} instances answer`, ...problems].join("; ");
     return kept.isRollingOut ? "a release is still rolling out" : undefined;
   };
   return { obstacle: obstacle(), isAsleep: wanted === 0 };
-}
-
-/** The readiness of a service that is deployed on this node alone. */
-export function deployedReadiness({ name, state, reason, releases }: ServiceStatus): Readiness {
-  const obstacle = (): string | undefined => {
-    if (state === "stopped") return stoppedText(name);
-    if (state !== "up" && state !== "idle") {
-      return `it is ${state}${reason ? `: ${reason}` : ""}. See cell logs ${name}`;
-    }
-    return releases.some(({ role }) => role === "candidate") ? "a release is still rolling out" : undefined;
-  };
-  return { obstacle: obstacle(), isAsleep: state === "idle" };
-}
-
-function stoppedText(service: string): string {
-  return `it is stopped. cell restart ${service} starts it`;
 }
 
 async function expectAnswer(service: string): Promise<void> {

@@ -65,7 +65,7 @@ test("an update rolls a dependency out before the service that calls it", async 
   expect(await node.call<string>("exchange", "price")).toBe("one");
   await publishBoth(ledgerOf("one", "two"), exchangeOf("two", 'if (process.cwd().includes("/data/")) await two();'));
   const { stderr } = await node.ok(["registry", "install", "exchange"]);
-  expect(stderr).toMatch(/ledger is deployed: [^]*exchange is deployed already/);
+  expect(stderr).toMatch(/ledger is deployed: [^]*exchange: release \d+ rolls out/);
   expect(await node.call<string>("exchange", "price")).toBe("two");
 });
 

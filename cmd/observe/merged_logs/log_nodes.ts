@@ -1,8 +1,8 @@
 import { Deadline, orElse, toCellError } from "../../../lib/base/mod.ts";
 import { nodeFile, nodeIdOfHost, NUCLEUS, readNodeFile } from "../../../lib/host/home/mod.ts";
 import { ALL_SERVICES } from "../../../lib/host/logs/mod.ts";
-import { findMember } from "../../../lib/service/agent_api/mod.ts";
-import { ANSWER_MS_MAX, connectToAgent, findKept, isAbsent } from "../../../lib/service/agent_client/mod.ts";
+import { findMember, type Member } from "../../../lib/service/agent_api/mod.ts";
+import { ANSWER_MS_MAX, connectToAgent, isAbsent } from "../../../lib/service/agent_client/mod.ts";
 import type { LogNode } from "./node_logs.ts";
 import { shutDownNodes } from "../../command/incomplete_answer.ts";
 
@@ -24,8 +24,8 @@ export async function namedNode(name: string): Promise<LogNodes> {
 }
 
 /**
- * Returns the nodes whose logs to read: all nodes for `ALL_SERVICES` or a service of the cluster, and otherwise this
- * node. Local logs need no agent.
+ * Returns the nodes whose logs to read: all nodes for `ALL_SERVICES` or a placed service, its own nodes for a pinned one,
+ * and otherwise this node. Local logs need no agent.
  */
 export async function nodesFor(service: string): Promise<LogNodes> {
   const name = orElse(() => readNodeFile(nodeFile())?.id, undefined) ?? nodeIdOfHost();
@@ -42,9 +42,15 @@ export async function nodesFor(service: string): Promise<LogNodes> {
 async function askAgent(service: string): Promise<LogNodes> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
   const members = await agent.members();
-  const nodes = members.filter(({ state, isSelf }) => isSelf || state !== "left");
-  if (service === ALL_SERVICES || await findKept(agent, service) !== null) {
-    const gaps = shutDownNodes(members).map((name) =>
+  const kept = service === ALL_SERVICES ? null : await agent.kept(service);
+  // Another node that is off must not make the log of a pinned service incomplete.
+  const mayHave = ({ id }: Member): boolean => !kept?.isPinned || kept.holders.some(({ nodeId }) => nodeId === id);
+  const nodes = members.filter((one) => one.isSelf || (one.state !== "left" && mayHave(one)));
+  if (
+    service === ALL_SERVICES ||
+    (kept !== null && (!kept.isPinned || members.some((one) => !one.isSelf && mayHave(one))))
+  ) {
+    const gaps = shutDownNodes(members.filter(mayHave)).map((name) =>
       `the lines of node ${name} are missing: it was shut down, or has left`
     );
     return { nodes, isCluster: true, gaps };

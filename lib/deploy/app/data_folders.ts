@@ -1,5 +1,5 @@
 import { nameList, SECOND } from "../../base/mod.ts";
-import { type AgentClient, answeringMembers, askNodes, findKept } from "../../service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes } from "../../service/agent_client/mod.ts";
 
 const ANSWER_MS_MAX = 3 * SECOND;
 
@@ -14,7 +14,7 @@ export async function findFiles(agent: AgentClient, services: readonly string[])
   const [{ node }, here, asked] = await Promise.all([agent.status(), ask(agent), askNodes(others, ask, ANSWER_MS_MAX)]);
   const answers = new Map(asked.map(({ member, value }) => [member.name, value])).set(node, here);
   const found = await Promise.all(services.map(async (service, index) => {
-    const holders = (await findKept(agent, service))?.holders.filter(({ hasData }) => hasData) ?? [];
+    const holders = (await agent.kept(service))?.holders.filter(({ hasData }) => hasData) ?? [];
     const recorded = [...here[index]!.filesOn, ...holders.map((holder) => holder.node)];
     const nodes = [...new Set([...answers.keys(), ...recorded])]
       .filter((name) => answers.get(name)?.[index]?.hasFilesHere ?? recorded.includes(name));

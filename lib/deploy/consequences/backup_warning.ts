@@ -1,5 +1,5 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
-import { connectToAgent, findKept, placedOwner } from "../../service/agent_client/mod.ts";
+import { connectToAgent, placedOwner } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 
 /** Longer than `DataApi.tryBackup` takes. */
@@ -29,7 +29,7 @@ async function isWithoutBackup({ agent }: Context): Promise<boolean> {
 }
 
 async function backupProblem({ agent }: Context, service: string): Promise<string | null> {
-  const kept = await findKept(agent, service);
+  const kept = await agent.kept(service);
   const owner = kept && placedOwner(kept);
   if (!owner) return "was not tried, because no node has the service";
   await using other = await connectToAgent({ node: owner.nodeId, timeoutMs: ANSWER_MS_MAX });

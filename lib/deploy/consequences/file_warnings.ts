@@ -54,11 +54,12 @@ export function warnOfUnmigratedFiles(context: Reporter, { name, holders }: Kept
   report(context, "files-unmigrated", name, text);
 }
 
-/** Returns warnings for the services whose only files, or a needed copy of them, were on a removed node. */
+/** Returns warnings for the services that were pinned to a removed node, or had their only files or a needed copy there. */
 export function lostFilesWarnings(kept: readonly KeptService[], removed: string): string[] {
-  return kept.flatMap(({ name, waitsFor, holders }) =>
-    holders.some(({ node, nodeId }) => nodeId === removed && node === waitsFor)
-      ? [`${name} has its files on ${waitsFor}, and starts on another node without them`]
-      : []
-  ).concat(neededCopyWarnings(kept, removed));
+  return kept.flatMap(({ name, isPinned, waitsFor, holders }) => {
+    const node = holders.find(({ nodeId }) => nodeId === removed)?.node;
+    if (node === undefined) return [];
+    if (isPinned) return [`${name} loses its instances on ${node}, and no other node takes them over`];
+    return node === waitsFor ? [`${name} has its files on ${node}, and starts on another node without them`] : [];
+  }).concat(neededCopyWarnings(kept, removed));
 }

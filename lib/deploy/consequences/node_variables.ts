@@ -1,6 +1,6 @@
 /** Compares a service's new `cell.toml` with the variables and secrets that it has on the nodes. */
 import type { ServiceConfig } from "../../package/mod.ts";
-import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { VARIABLE_PREFIX } from "./change_summary.ts";
 
 /** A service whose `cell.toml` has got the variables that lead to a database. */
@@ -21,7 +21,7 @@ export async function nodeVariableWarnings(
   { deployedName: service, file, config, variables: added }: NewlyConnected,
   database: string,
 ): Promise<string[] | undefined> {
-  const kept = await findKept(agent, service);
+  const kept = await agent.kept(service);
   const sha256 = kept?.releases.find(({ number }) => number === kept.release)?.package;
   // A preview of the same code without variables would remove each of them.
   const preview = sha256 && await agent.previewKeep({ service, package: sha256, mode: "swap", env: {} });
@@ -29,7 +29,7 @@ export async function nodeVariableWarnings(
   const secrets = (await agent.secrets(service)).map(({ name }) => name);
   if (kept === null && secrets.length === 0) return undefined;
   const hidden = added.filter((name) => secrets.includes(name));
-  const isDatabaseNew = await findKept(agent, database) === null;
+  const isDatabaseNew = await agent.kept(database) === null;
   const replaced = added.filter((name) =>
     isDatabaseNew && keys.includes(VARIABLE_PREFIX + name) && !hidden.includes(name)
   );

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { type DeployedImports } from "../../package/mod.ts";
 
 /** The answer is optional, and the new deploy may be the one that repairs a damaged package. */
@@ -13,7 +13,7 @@ const UNANSWERED: ReadonlySet<string> = new Set([
 
 /** Returns the hash of the package of a service's newest release, in the cluster or else on the agent's node. */
 export async function deployedPackage(agent: AgentClient, service: string): Promise<string | undefined> {
-  const release = (await findKept(agent, service))?.releases[0] ??
+  const release = (await agent.kept(service))?.releases[0] ??
     (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
   return release?.package;
 }

@@ -1,6 +1,6 @@
 import { SECOND, unmetCondition, withBuiltInLabels } from "../../base/mod.ts";
 import { type BuildTarget, type Interpreters, machineTarget } from "../../project/build/mod.ts";
-import { type AgentClient, answeringMembers, askNodes, findKept } from "../../service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes } from "../../service/agent_client/mod.ts";
 import type { Target } from "../model/mod.ts";
 
 /** A busy board may need seconds to start an interpreter. */
@@ -31,7 +31,7 @@ export async function nodeMachines(
   ];
   if (target.kind === "node") return await ask(agent, (await agent.status()).node);
   const known = (await agent.fleet()).nodes;
-  const conditions = where ?? (await findKept(agent, service))?.where ?? [];
+  const conditions = where ?? (await agent.kept(service))?.where ?? [];
   const members = (await agent.members()).filter(({ id, name, region, zone }) => {
     const { labels = {}, capacity, canKeep } = known.find((one) => one.id === id) ?? {};
     if (target.pinned !== undefined) return target.pinned.nodes.includes(id);

@@ -1,7 +1,7 @@
 import { CellError, nameList } from "../../base/mod.ts";
 import { buildVariables } from "../../project/build/mod.ts";
 import type { DeployPreview } from "../../service/agent_api/mod.ts";
-import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { VARIABLE_PREFIX } from "../consequences/mod.ts";
 import type { Context } from "../model/mod.ts";
 import { askOfDeployed } from "../packages/mod.ts";
@@ -33,9 +33,7 @@ export async function checkBuildVariables({ agent }: Context, { services, option
 async function deployedVariables(agent: AgentClient, service: string): Promise<string[]> {
   const preview = await askOfDeployed(agent, service, async (sha256) => {
     const request = { service, package: sha256, mode: "swap", env: {} } as const;
-    return await findKept(agent, service) === null
-      ? await agent.previewDeploy(request)
-      : await agent.previewKeep(request);
+    return await agent.kept(service) === null ? await agent.previewDeploy(request) : await agent.previewKeep(request);
   });
   return removedVariables(preview);
 }

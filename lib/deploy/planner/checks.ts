@@ -1,10 +1,11 @@
 import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
-import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
+import { nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn } from "../app/mod.ts";
 import { discardedFiles, replacesContainer, servicePlaceOf } from "../verification/mod.ts";
 import { type Context, report, type Target } from "../model/mod.ts";
 import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
+import { findService } from "../rollout/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
 import { checkDeployOrder } from "./deploy_order.ts";
@@ -106,8 +107,7 @@ async function checkStopped(context: Context, { services, options }: Draft): Pro
   const { agent } = context;
   for (const { action, kept, built: { service } } of options.instances === 0 ? [] : services) {
     if (action !== "update") continue;
-    const isStopped = (kept ?? await findKept(agent, service))?.isStopped ??
-      (await agent.status()).services.some(({ name, state }) => name === service && state === "stopped");
+    const { isStopped } = kept ?? await findService(agent, service) ?? {};
     if (isStopped) report(context, "starts-stopped", service, `${service} is stopped, and this deploy starts it`);
   }
 }

@@ -81,7 +81,7 @@ async function describeOwn(agent: AgentClient, name: string, current?: number): 
   const first = status.releases.find(({ number }) => number === current) ?? status.releases.at(-1)!;
   const others = status.releases.filter((one) => one !== first && one.role === "active").reverse();
   const state = HOLDER_STATES[status.state];
-  const wanted = state === "up" || state === "stopped" ? up : replicas;
+  const wanted = state === "up" || state === "stopped" ? up : Math.max(replicas, 1);
   const release = first.number;
   return {
     name,
@@ -95,6 +95,7 @@ async function describeOwn(agent: AgentClient, name: string, current?: number): 
     oldSpecies: others.map(({ species, number }) => ({ species, release: number })),
     holders: [{ node, nodeId, state, reason, wanted, up, release, hasData, isTakenOver: false, replacedInMs: null }],
     byHand: [node],
-    ...{ undone: null, unfit: [], conflicts: [], problems: [], notes: [] },
+    ...{ undone: null, unfit: [], conflicts: [], notes: [] },
+    problems: state === "failed" ? [`it is ${status.state}${reason ? `: ${reason}` : ""}. See cell logs ${name}`] : [],
   };
 }

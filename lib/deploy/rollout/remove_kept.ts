@@ -1,6 +1,6 @@
 import { HOUR, nameList } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
-import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";
 import { nodesIn } from "./status_text.ts";
@@ -45,7 +45,7 @@ export async function hasBackupKey(agent: AgentClient, service: string): Promise
 
 /** Whether removing the service would delete the key of a backup. */
 export async function losesBackupKey(agent: AgentClient, service: string): Promise<boolean> {
-  return (await findKept(agent, service))?.copies !== undefined && await hasBackupKey(agent, service);
+  return (await agent.kept(service))?.copies !== undefined && await hasBackupKey(agent, service);
 }
 
 /**

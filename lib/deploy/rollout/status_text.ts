@@ -76,7 +76,7 @@ export function survivorText(kept: KeptService): string {
   const nodes = answeringNodes(kept);
   const total = kept.holders.filter(({ wanted, up }) => wanted > 0 || up > 0).length;
   if (kept.release === null && kept.byHand.length > 0) {
-    return `it is not kept, and its deployment by hand stays on ${nameList(kept.byHand)}`;
+    return `its earlier deployment stays on ${nameList(kept.byHand)}`;
   }
   if (nodes.length > 0) return `the old release answers on ${nodesText(nodes, total)}`;
   if (kept.release === null) return "it has no earlier release, so nothing of it runs";
@@ -98,7 +98,8 @@ export function resizedText(before: KeptService | null, kept: KeptService): stri
   return `\nThe service now has ${changed(now)}. To go back, deploy again with ${changed(old)}`;
 }
 
-function sizeOptionsOf({ keep, spread, where }: KeptService): string[] {
+function sizeOptionsOf({ isPinned, keep, spread, where }: KeptService): string[] {
+  if (isPinned) return [`--instances ${keep}`];
   const conditions = (where.length === 0 ? ["any"] : where).map((condition) => `--where ${condition}`);
   return [`--keep ${keep}`, `--spread ${spread}`, conditions.join(" ")];
 }

@@ -2,7 +2,7 @@ import { isAbsolute } from "node:path";
 import { fullName, SECOND } from "../../base/mod.ts";
 import { programSettings } from "../../package/mod.ts";
 import type { AppMember, SecretHolder } from "../../service/agent_api/mod.ts";
-import { type AgentClient, answeringMembers, askNodes, findKept } from "../../service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes } from "../../service/agent_client/mod.ts";
 import { type AppScope, findFiles } from "../app/mod.ts";
 import type { ServiceFacts } from "./choose_origin.ts";
 
@@ -37,7 +37,7 @@ async function stateOf(
   service: string,
   members: readonly AppMember[],
 ): Promise<ServiceFacts["state"]> {
-  if ((await findKept(agent, service))?.releases.length) return "deployed";
+  if ((await agent.kept(service))?.releases.length) return "deployed";
   if ((await agent.releases(service)).length > 0) return "deployed";
   if ((await agent.whereabouts(service)).deployedOn.length > 0) return "elsewhere";
   return members.some((member) => member.service === service) ? "removed" : "new";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { CellError } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET, type BuiltPackage, dataSettings } from "../../package/mod.ts";
-import { type AgentClient, findKept } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { type Context, type DeployContext, report, type SettleOptions } from "../model/mod.ts";
 import { attribute, hasBackupKey, settleSideRelease } from "../rollout/mod.ts";
 
@@ -50,7 +50,7 @@ async function needsKey(agent: AgentClient, { service, config }: Built): Promise
 }
 
 async function isDeployed(agent: AgentClient, service: string): Promise<boolean> {
-  return Boolean((await findKept(agent, service))?.releases.length) || (await agent.discover(service)).length > 0 ||
+  return Boolean((await agent.kept(service))?.releases.length) || (await agent.discover(service)).length > 0 ||
     (await agent.status()).services.some(({ name }) => name === service);
 }
 

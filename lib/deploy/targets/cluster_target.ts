@@ -1,7 +1,6 @@
 import { CellError, hasReason, toCellError, UsageError } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET, beforeReleaseOf, dataSettings, packageManifest } from "../../package/mod.ts";
 import type { DeployPreview, KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
-import { findKept } from "../../service/agent_client/mod.ts";
 import {
   fewNodesWarnings,
   mergedChanges,
@@ -60,7 +59,7 @@ export async function previewInCluster(
       `${BACKUP_KEY_SECRET} is a secret, not a variable. Set it with: cell secret set ${service} ${BACKUP_KEY_SECRET}`,
     );
   }
-  const before = await findKept(agent, service);
+  const before = await agent.kept(service);
   if (pinned === undefined && !before?.release) await checkOwnDeployments(context, prepared, before);
   await checkStage(context, request.package, before);
   await assertKeyCanBeShown(context, built);
@@ -112,7 +111,7 @@ export async function releaseInCluster(
   const { agent } = context;
   const { request, previews } = release;
   const { service } = request;
-  const before = await findKept(agent, service);
+  const before = await agent.kept(service);
   const data = dataSettings(packageManifest(request.package));
   if (data) {
     await provideStore(context, service).catch((error: unknown) => {
@@ -135,7 +134,7 @@ export async function releaseInCluster(
     report(context, "keep-changed", service, text);
   }
   await warnOfFiles(context, service, before);
-  const recorded = data && await findKept(agent, service);
+  const recorded = data && await agent.kept(service);
   if (recorded) {
     report(context, "copies-missing", service, fewNodesWarnings(recorded, (await agent.fleet()).nodes, data));
   }

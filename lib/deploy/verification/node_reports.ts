@@ -1,6 +1,6 @@
 import { nameList, SECOND, toCellError } from "../../base/mod.ts";
 import type { ServiceReport } from "../../service/agent_api/mod.ts";
-import { type AgentClient, askNodes, findKept } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes } from "../../service/agent_client/mod.ts";
 import type { PreviewedRelease } from "../model/mod.ts";
 
 const ANSWER_MS_MAX = 5 * SECOND;
@@ -65,7 +65,7 @@ async function nodeIdsOf(
   asking: Holders,
 ): Promise<readonly string[]> {
   if (typeof where !== "string") return where;
-  const kept = await findKept(agent, service);
+  const kept = await agent.kept(service);
   // The cluster is about to take the service over, from whichever node has it.
   if (kept === null && asking === "all") return (await agent.members()).map(({ id }) => id);
   const holders = kept?.holders ?? [];

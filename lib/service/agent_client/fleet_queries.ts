@@ -8,11 +8,6 @@ import type { AgentClient } from "./connect_to_agent.ts";
  */
 const HINT_MS_MAX = 300 * MS;
 
-/** Returns the cluster's service of this name; null if there is none. */
-export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
-  return await agent.kept(service);
-}
-
 /**
  * Returns the cluster's service of this name. Throws NOT_FOUND, which has similar names or says that the service is a
  * node's own.

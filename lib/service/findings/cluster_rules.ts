@@ -115,13 +115,6 @@ export const CLUSTER_RULES = {
     meaning: "This node has refused records about services.",
     advice: "Read `cell logs nucleus`, and check the versions in `cell members`.",
   },
-  "releases-mixed": {
-    severity: "note",
-    fails: "cluster",
-    namesService: true,
-    meaning: "A role, or another service that is each node's own, has an older release on some nodes.",
-    advice: "Deploy it again, with `--on` for each node that is behind.",
-  },
   "agent-silent": {
     severity: "problem",
     fails: "node",

@@ -35,16 +35,15 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-test("doctor names the nodes whose preset differs, and those that run other code of one name", async () => {
+test("doctor names the nodes whose preset differs", async () => {
   await bob.deploy("hello", helloSource("by hand"));
   await cid.deploy("hello", helloSource("by hand, later"));
   // The doctor passes over a node that takes more than two seconds to answer.
   const stdout = await until(async () => {
     const { stdout } = await ann.cell(["doctor"]);
-    return /^warn +presets/m.test(stdout) && /^warn +same code/m.test(stdout) ? stdout : undefined;
-  }, "two warnings of the doctor");
+    return /^warn +presets/m.test(stdout) ? stdout : undefined;
+  }, "the warning of the doctor");
   expect(stdout).toMatch(/^warn +presets +the preset differs: "lan" on ann and bob; "wan" on cid$/m);
-  expect(stdout).toMatch(/^warn +same code +hello runs an older release on bob than on cid$/m);
 });
 
 test("when no node fits, the error has the reason of each", async () => {
