@@ -2,6 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import {
   admits,
   type Definitions,
+  hasParts,
   type Method,
   resolve,
   type ResolvedType,
@@ -203,20 +204,6 @@ function nodeText(node: Node, numberOf: (node: number) => number): string {
   let text = "";
   for (const part of node.parts) text += typeof part === "number" ? numberOf(part) : part;
   return text;
-}
-
-function hasParts(type: ResolvedType): boolean {
-  switch (type.kind) {
-    case "array":
-    case "set":
-    case "map":
-    case "tuple":
-    case "object":
-    case "union":
-      return true;
-    default:
-      return false;
-  }
 }
 
 /** The JSON of a type without parts, its keys sorted and its `checks` left out. */

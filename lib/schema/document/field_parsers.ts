@@ -1,8 +1,16 @@
-import { CellError } from "../../base/mod.ts";
-import { DOC_LENGTH_MAX, LITERAL_LENGTH_MAX, NAME_LENGTH_MAX, PATTERN_LENGTH_MAX } from "../types/mod.ts";
+import { CellError, shortened } from "../../base/mod.ts";
+import { LITERAL_LENGTH_MAX, NAME_LENGTH_MAX } from "../types/mod.ts";
 
 /** An object in an untrusted document. */
 export type Fields = { readonly [name: string]: unknown };
+
+/** Validates the value at `path` of a document, and returns it. */
+export type Reader<T> = (value: unknown, path: string) => T;
+
+/** The readers of an object's optional fields, by the fields' names. */
+export type Readers = { readonly [name: string]: Reader<unknown> };
+
+export type Found<Table extends Readers> = { -readonly [Name in keyof Table]?: NonNullable<ReturnType<Table[Name]>> };
 
 /** Creates the error for an invalid value at `path` in a document. */
 export function fail(path: string, expected: string, ...found: [] | [unknown]): CellError {
@@ -12,7 +20,7 @@ export function fail(path: string, expected: string, ...found: [] | [unknown]): 
 }
 
 function show(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.length > 40 ? `${value.slice(0, 40)}...` : value);
+  if (typeof value === "string") return JSON.stringify(shortened(value, 40));
   if (value === null || typeof value !== "object") return String(value);
   return Array.isArray(value) ? "an array" : "an object";
 }
@@ -30,31 +38,47 @@ export function namesOf(value: unknown, path: string, countMax: number): string[
   const names = Object.keys(record(value, path));
   if (names.length > countMax) throw fail(path, `expected at most ${countMax} entries`, names.length);
   for (const name of names) {
-    text(name, path, NAME_LENGTH_MAX);
+    nameText(name, path);
     if (name === "__proto__") throw fail(path, "expected any name but this one", name);
   }
   return names;
 }
 
-/** Validates an array, and reads each element with `read`. */
-export function list<T>(
-  value: unknown,
-  path: string,
-  lengthMax: number,
-  read: (item: unknown, path: string) => T,
-): T[] {
-  if (!Array.isArray(value)) throw fail(path, "expected an array", value);
-  if (value.length > lengthMax) throw fail(path, `expected at most ${lengthMax} elements`, value.length);
-  return value.map((item, index) => read(item, `${path}[${index}]`));
+/**
+ * Reads the optional fields of an object, and omits a field whose reader returns undefined. The result has the order of
+ * `readers`, which must not change: the hash of a package covers the text of the schemas that it imports.
+ */
+export function optional<Table extends Readers>(value: unknown, path: string, readers: Table): Found<Table> {
+  const fields = record(value, path);
+  const found: { [name: string]: unknown } = {};
+  for (const name in readers) {
+    const read = fields[name] === undefined ? undefined : readers[name]!(fields[name], `${path}.${name}`);
+    if (read !== undefined) found[name] = read;
+  }
+  return found as Found<Table>;
 }
 
-/** Validates a well-formed string of at most `lengthMax` characters. */
-export function text(value: unknown, path: string, lengthMax: number): string {
-  if (typeof value !== "string") throw fail(path, "expected a string", value);
-  if (value.length > lengthMax) throw fail(path, `expected at most ${lengthMax} characters`, value.length);
-  if (!value.isWellFormed()) throw fail(path, "expected Unicode without lone surrogates", value);
-  return value;
+/** The reader of an array, which reads each element with `read`. */
+export function list<T>(lengthMax: number, read: Reader<T>): Reader<T[]> {
+  return (value, path) => {
+    if (!Array.isArray(value)) throw fail(path, "expected an array", value);
+    if (value.length > lengthMax) throw fail(path, `expected at most ${lengthMax} elements`, value.length);
+    return value.map((item, index) => read(item, `${path}[${index}]`));
+  };
 }
+
+/** The reader of a well-formed string of at most `lengthMax` characters. */
+export function text(lengthMax: number): Reader<string> {
+  return (value, path) => {
+    if (typeof value !== "string") throw fail(path, "expected a string", value);
+    if (value.length > lengthMax) throw fail(path, `expected at most ${lengthMax} characters`, value.length);
+    if (!value.isWellFormed()) throw fail(path, "expected Unicode without lone surrogates", value);
+    return value;
+  };
+}
+
+/** Validates the name of a method, a type, a property or the like. */
+export const nameText: Reader<string> = text(NAME_LENGTH_MAX);
 
 /** Validates a fingerprint of 16 hex digits. */
 export function hash(value: unknown, path: string): string {
@@ -62,84 +86,42 @@ export function hash(value: unknown, path: string): string {
   return value;
 }
 
-/** Reads the optional `doc` field. */
-export function doc(fields: Fields, path: string): { doc?: string } {
-  return fields["doc"] === undefined ? {} : { doc: text(fields["doc"], `${path}.doc`, DOC_LENGTH_MAX) };
+/** Validates a flag. Undefined unless it is true. */
+export function flag(value: unknown, path: string): true | undefined {
+  if (typeof value !== "boolean") throw fail(path, "expected true", value);
+  return value || undefined;
 }
 
-/** Reads a flag, and omits it unless it is true. */
-export function flag<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: true } {
-  const value = fields[name];
-  if (value === undefined || value === false) return {};
-  if (value !== true) throw fail(`${path}.${name}`, "expected true", value);
-  return { [name]: true } as { [key in K]?: true };
+/** Validates a finite number. */
+export function number(value: unknown, path: string): number {
+  if (typeof value !== "number" || !Number.isFinite(value)) throw fail(path, "expected a number", value);
+  return value;
 }
 
-/** Reads an optional field with a finite number. */
-export function number<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: number } {
-  const value = fields[name];
-  if (value === undefined) return {};
-  if (typeof value !== "number" || !Number.isFinite(value)) throw fail(`${path}.${name}`, "expected a number", value);
-  return { [name]: value } as { [key in K]?: number };
+/** Validates a non-negative integer. */
+export function count(value: unknown, path: string): number {
+  if (typeof value === "number" && Number.isSafeInteger(value) && value >= 0) return value;
+  throw fail(path, "expected a whole number of at least 0", value);
 }
 
-/** Reads an optional field with a non-negative integer. */
-export function count<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: number } {
-  const value = fields[name];
-  if (value !== undefined && !(Number.isSafeInteger(value) && (value as number) >= 0)) {
-    throw fail(`${path}.${name}`, "expected a whole number of at least 0", value);
-  }
-  return number(fields, name, path);
+/** Validates an integer as a decimal string. */
+export function decimal(value: unknown, path: string): string {
+  if (typeof value === "string" && /^(0|-?[1-9][0-9]{0,19})$/.test(value)) return value;
+  throw fail(path, "expected an integer in decimal digits", value);
 }
 
-/** The bounds of a number. */
-export function bounds(fields: Fields, path: string): { minimum?: number; maximum?: number } {
-  return { ...number(fields, "minimum", path), ...number(fields, "maximum", path) };
-}
-
-/** The bounds of a length. */
-export function lengths(fields: Fields, path: string): { minLength?: number; maxLength?: number } {
-  return { ...count(fields, "minLength", path), ...count(fields, "maxLength", path) };
-}
-
-/** The bounds of a number of elements. */
-export function itemBounds(fields: Fields, path: string): { minItems?: number; maxItems?: number } {
-  return { ...count(fields, "minItems", path), ...count(fields, "maxItems", path) };
-}
-
-/** Reads an optional field with an integer as a decimal string. */
-export function decimal<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: string } {
-  const value = fields[name];
-  if (value === undefined) return {};
-  if (typeof value !== "string" || !/^(0|-?[1-9][0-9]{0,19})$/.test(value)) {
-    throw fail(`${path}.${name}`, "expected an integer in decimal digits", value);
-  }
-  return { [name]: value } as { [key in K]?: string };
-}
-
-/** Reads the optional `pattern` field. Its syntax is checked later. */
-export function pattern(fields: Fields, path: string): { pattern?: string } {
-  if (fields["pattern"] === undefined) return {};
-  return { pattern: text(fields["pattern"], `${path}.pattern`, PATTERN_LENGTH_MAX) };
-}
-
-/** Reads an optional field that must be one of `values`. */
-export function oneOf<K extends string, const V extends string>(
-  fields: Fields,
-  name: K,
-  values: readonly V[],
-  path: string,
-): { [key in K]?: V } {
-  const value = fields[name];
-  if (value === undefined) return {};
-  if (!values.includes(value as V)) throw fail(`${path}.${name}`, `expected one of ${values.join(", ")}`, value);
-  return { [name]: value } as { [key in K]?: V };
+/** The reader of a string that must be one of `values`. */
+export function oneOf<const Value extends string>(...values: Value[]): Reader<Value> {
+  return (value, path) => {
+    if (!values.includes(value as Value)) throw fail(path, `expected one of ${values.join(", ")}`, value);
+    return value as Value;
+  };
 }
 
 /** The value of a literal type. */
 export function literal(value: unknown, path: string): string | number | boolean {
   if (typeof value === "boolean") return value;
   if (typeof value === "number" && Number.isFinite(value)) return value;
-  if (typeof value === "string") return text(value, path, LITERAL_LENGTH_MAX);
+  if (typeof value === "string") return text(LITERAL_LENGTH_MAX)(value, path);
   throw fail(path, "expected a string, a number or a boolean", value);
 }

@@ -1,49 +1,35 @@
 import { SERVICE_NAME } from "../../base/mod.ts";
 import { checkSchema } from "./check_schema.ts";
-import {
-  annotations,
-  bigintChecks,
-  bytesChecks,
-  itemChecks,
-  numberChecks,
-  objectChecks,
-  textChecks,
-} from "./parse_constraints.ts";
 import { fingerprints } from "./fingerprint.ts";
 import {
-  bounds,
   decimal,
-  doc,
   fail,
   type Fields,
   flag,
+  type Found,
   hash,
-  itemBounds,
-  lengths,
   list,
   literal,
   namesOf,
-  number,
+  nameText,
   oneOf,
-  pattern,
+  optional,
+  type Reader,
+  type Readers,
   record,
-  text,
 } from "./field_parsers.ts";
+import { ABOUT, CONSTRAINTS, doc, METHOD } from "./optional_fields.ts";
 import {
-  type Definition,
   type Definitions,
   DEFINITIONS_MAX,
-  type IntegerFormat,
   type Method,
   METHODS_MAX,
-  NAME_LENGTH_MAX,
   type Param,
   PARAMS_MAX,
   PROPERTIES_MAX,
   type Property,
   type Schema,
   SCHEMA_FORMAT,
-  type TupleElement,
   type Type,
   TYPE_DEPTH_MAX,
   TYPE_NODES_MAX,
@@ -79,7 +65,7 @@ export function parseSchema(document: unknown): Schema {
 export function parseMethod(document: unknown): { name: string; method: Method; types: Definitions } {
   const reader = new DocumentReader();
   const fields = record(document, "");
-  const name = text(fields["name"], "name", NAME_LENGTH_MAX);
+  const name = nameText(fields["name"], "name");
   const types = reader.definitions(fields["types"], "types");
   const method = reader.method({ ...record(fields["method"], "method"), gene: "0".repeat(16) }, "method");
   checkSchema({ methods: { [name]: method }, types });
@@ -94,7 +80,7 @@ class DocumentReader {
   schema(value: unknown): Schema {
     const fields = record(value, "");
     if (fields["format"] !== SCHEMA_FORMAT) throw fail("format", `expected ${SCHEMA_FORMAT}`, fields["format"]);
-    const name = text(fields["name"], "name", NAME_LENGTH_MAX);
+    const name = nameText(fields["name"], "name");
     if (!SERVICE_NAME.test(name)) {
       throw fail("name", "expected lower-case letters, digits and hyphens, a letter first, at most 63", name);
     }
@@ -104,20 +90,16 @@ class DocumentReader {
       methods[name] = this.method((fields["methods"] as Fields)[name], `methods.${name}`);
     }
     const types = this.definitions(fields["types"], "types");
-    const role = fields["role"] === undefined ? {} : { role: text(fields["role"], "role", NAME_LENGTH_MAX) };
-    return { format: SCHEMA_FORMAT, name, ...doc(fields, ""), ...role, species, methods, types };
+
+    return { format: SCHEMA_FORMAT, name, ...optional(fields, "", { doc, role: nameText }), species, methods, types };
   }
 
   definitions(value: unknown, path: string): Definitions {
-    const types: { [name: string]: Definition } = {};
+    const types: Definitions = {};
     for (const name of namesOf(value, path, DEFINITIONS_MAX).sort()) {
       const at = `${path}.${name}`;
       const fields = record((value as Fields)[name], at);
-      types[name] = {
-        ...doc(fields, at),
-        ...annotations(fields, at),
-        type: this.type(fields["type"], `${at}.type`, 0),
-      };
+      types[name] = { ...optional(fields, at, ABOUT), type: this.type(fields["type"], `${at}.type`, 0) };
     }
     return types;
   }
@@ -125,30 +107,21 @@ class DocumentReader {
   method(value: unknown, path: string): Method {
     const fields = record(value, path);
     return {
-      ...doc(fields, path),
-      ...annotations(fields, path),
+      ...optional(fields, path, ABOUT),
       gene: hash(fields["gene"], `${path}.gene`),
-      params: list(fields["params"], `${path}.params`, PARAMS_MAX, (param, at) => this.param(param, at)),
+      params: list(PARAMS_MAX, (param, at) => this.param(param, at))(fields["params"], `${path}.params`),
       result: this.type(fields["result"], `${path}.result`, 0),
-      ...flag(fields, "resultStream", path),
-      ...flag(fields, "idempotent", path),
-      ...flag(fields, "pure", path),
-      ...flag(fields, "macro", path),
-      ...number(fields, "timeoutMs", path),
-      ...(fields["on"] !== undefined && { on: text(fields["on"], `${path}.on`, NAME_LENGTH_MAX) }),
+      ...optional(fields, path, METHOD),
     };
   }
 
   private param(value: unknown, path: string): Param {
     const fields = record(value, path);
     return {
-      name: text(fields["name"], `${path}.name`, NAME_LENGTH_MAX),
-      ...doc(fields, path),
-      ...annotations(fields, path),
+      name: nameText(fields["name"], `${path}.name`),
+      ...optional(fields, path, ABOUT),
       type: this.type(fields["type"], `${path}.type`, 0),
-      ...flag(fields, "optional", path),
-      ...flag(fields, "rest", path),
-      ...flag(fields, "stream", path),
+      ...optional(fields, path, { optional: flag, rest: flag, stream: flag }),
     };
   }
 
@@ -156,106 +129,68 @@ class DocumentReader {
     if (depth > TYPE_DEPTH_MAX) throw fail(path, `expected at most ${TYPE_DEPTH_MAX} types inside one another`);
     if (++this.nodes > TYPE_NODES_MAX) throw fail(path, `expected at most ${TYPE_NODES_MAX} types in one document`);
     const fields = record(value, path);
-    const inner = (name: string): Type => this.type(fields[name], `${path}.${name}`, depth + 1);
-    switch (fields["kind"]) {
+    const { kind } = fields;
+    const inner: Reader<Type> = (part, at) => this.type(part, at, depth + 1);
+    const required = <T>(name: string, read: Reader<T>): T => read(fields[name], `${path}.${name}`);
+    const given = <Table extends Readers>(readers: Table): Found<Table> => optional(fields, path, readers);
+    switch (kind) {
       case "unknown":
       case "null":
       case "undefined":
       case "boolean":
       case "date":
-        return { kind: fields["kind"] };
+        return { kind };
       case "number":
-        return {
-          kind: "number",
-          ...oneOf(fields, "format", ["f32"], path),
-          ...bounds(fields, path),
-          ...numberChecks(fields, path),
-        };
+        return { kind, ...given({ format: oneOf("f32"), ...CONSTRAINTS.number }) };
       case "integer": {
-        const { format } = oneOf(fields, "format", INTEGER_FORMATS, path);
-        if (format === undefined) throw fail(`${path}.format`, `expected one of ${INTEGER_FORMATS.join(", ")}`);
-        return { kind: "integer", format, ...bounds(fields, path), ...numberChecks(fields, path) };
+        const format = required("format", oneOf("i8", "u8", "i16", "u16", "i32", "u32"));
+        return { kind, format, ...given(CONSTRAINTS.number) };
       }
       case "bigint":
-        return {
-          kind: "bigint",
-          ...oneOf(fields, "format", ["i64", "u64"], path),
-          ...decimal(fields, "minimum", path),
-          ...decimal(fields, "maximum", path),
-          ...bigintChecks(fields, path),
-        };
+        return { kind, ...given({ format: oneOf("i64", "u64"), ...CONSTRAINTS.bigint }) };
       case "string":
-        return { kind: "string", ...pattern(fields, path), ...lengths(fields, path), ...textChecks(fields, path) };
       case "bytes":
-        return { kind: "bytes", ...lengths(fields, path), ...bytesChecks(fields, path) };
+        return { kind, ...given(CONSTRAINTS[kind]) };
       case "literal":
-        return { kind: "literal", value: literal(fields["value"], `${path}.value`) };
-      case "bigintLiteral": {
-        const { value } = decimal(fields, "value", path);
-        if (value === undefined) throw fail(`${path}.value`, "expected an integer in decimal digits", fields["value"]);
-        return { kind: "bigintLiteral", value };
-      }
+        return { kind, value: required("value", literal) };
+      case "bigintLiteral":
+        return { kind, value: required("value", decimal) };
       case "array":
       case "set":
-        return {
-          kind: fields["kind"],
-          items: inner("items"),
-          ...itemBounds(fields, path),
-          ...itemChecks(fields, path),
-        };
+        return { kind, items: required("items", inner), ...given(CONSTRAINTS.collection) };
       case "map":
-        return {
-          kind: "map",
-          key: inner("key"),
-          value: inner("value"),
-          ...itemBounds(fields, path),
-          ...itemChecks(fields, path),
-        };
-      case "tuple":
-        return {
-          kind: "tuple",
-          items: list(fields["items"], `${path}.items`, PROPERTIES_MAX, (item, at) => ({
-            ...label(record(item, at), at),
-            ...this.element(item, at, depth),
-          })),
-          ...(fields["rest"] === undefined ? {} : { rest: inner("rest") }),
-        };
+        return { kind, key: required("key", inner), value: required("value", inner), ...given(CONSTRAINTS.collection) };
+      case "tuple": {
+        const items = list(PROPERTIES_MAX, (item, at) => this.element(item, at, depth, { label: nameText }));
+        return { kind, items: required("items", items), ...given({ rest: inner }) };
+      }
       case "object": {
         const properties: { [name: string]: Property } = {};
         for (const name of namesOf(fields["properties"], `${path}.properties`, PROPERTIES_MAX)) {
-          const at = `${path}.properties.${name}`;
           const property = (fields["properties"] as Fields)[name];
-          const about = record(property, at);
-          properties[name] = { ...doc(about, at), ...annotations(about, at), ...this.element(property, at, depth) };
+          properties[name] = this.element(property, `${path}.properties.${name}`, depth, ABOUT);
         }
-        const index = fields["index"] === undefined ? {} : { index: inner("index") };
-        return { kind: "object", properties, ...index, ...objectChecks(fields, path) };
+        return { kind, properties, ...given({ index: inner, ...CONSTRAINTS.object }) };
       }
       case "union": {
-        const members = list(
-          fields["members"],
-          `${path}.members`,
-          UNION_MEMBERS_MAX,
-          (member, at) => this.type(member, at, depth + 1),
-        );
+        const members = required("members", list(UNION_MEMBERS_MAX, inner));
         if (members.length < 2) throw fail(`${path}.members`, "expected at least two members", members.length);
-        return { kind: "union", members };
+        return { kind, members };
       }
       case "ref":
-        return { kind: "ref", name: text(fields["name"], `${path}.name`, NAME_LENGTH_MAX) };
+        return { kind, name: required("name", nameText) };
       default:
-        throw fail(`${path}.kind`, "expected a kind of type", fields["kind"]);
+        throw fail(`${path}.kind`, "expected a kind of type", kind);
     }
   }
 
-  private element(value: unknown, path: string, depth: number): TupleElement {
+  /** Reads a property or an element of a tuple, with the fields that describe it. */
+  private element<About extends Readers>(value: unknown, path: string, depth: number, about: About) {
     const fields = record(value, path);
-    return { type: this.type(fields["type"], `${path}.type`, depth + 1), ...flag(fields, "optional", path) };
+    return {
+      ...optional(fields, path, about),
+      type: this.type(fields["type"], `${path}.type`, depth + 1),
+      ...optional(fields, path, { optional: flag }),
+    };
   }
 }
-
-function label(fields: Fields, path: string): Pick<TupleElement, "label"> {
-  return fields["label"] === undefined ? {} : { label: text(fields["label"], `${path}.label`, NAME_LENGTH_MAX) };
-}
-
-const INTEGER_FORMATS: readonly IntegerFormat[] = ["i8", "u8", "i16", "u16", "i32", "u32"];
