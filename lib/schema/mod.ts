@@ -39,6 +39,7 @@ export {
   type ResolvedType,
   type Schema,
   type Type,
+  type TypeOf,
   typeText,
   unionMembers,
 } from "./types/mod.ts";

@@ -1,10 +1,8 @@
 import { orElse } from "../../base/mod.ts";
-import { type Annotations, type Definitions, resolve, type Type, unionMembers } from "../../schema/mod.ts";
+import { type Annotations, type Definitions, type Type, type TypeOf, unionMembers } from "../../schema/mod.ts";
 
 /** A schema of JSON Schema 2020-12. Keywords whose value is undefined are not written. */
 export type JsonSchema = { [keyword: string]: unknown };
-
-type Kind<Name extends Type["kind"]> = Extract<Type, { kind: Name }>;
 
 /** Writes the types of one service as JSON Schema. */
 export class JsonSchemas {
@@ -48,7 +46,7 @@ export class JsonSchemas {
       title,
       description: notes.filter(Boolean).join("\n\n") || undefined,
       deprecated: deprecated === undefined ? undefined : true,
-      examples: examples?.map((text) => valueOf(text)),
+      examples: examples?.map((text) => orElse(() => JSON.parse(text), text)),
     };
   }
 
@@ -104,27 +102,24 @@ export class JsonSchemas {
 
   /** Whether a value of this type may be left out. */
   mayBeAbsent(type: Type): boolean {
-    return this.#members(type).some(({ kind }) => kind === "undefined" || kind === "unknown");
+    return unionMembers(type, this.types).some(({ kind }) => kind === "undefined" || kind === "unknown");
   }
 
   /** Whether all values of this type are JSON strings. */
   #isText(type: Type): boolean {
-    return this.#members(type).every((member) =>
+    return unionMembers(type, this.types).every((member) =>
       member.kind === "string" || (member.kind === "literal" && typeof member.value === "string")
     );
   }
 
   /** Whether a Set deduplicates equal values of this type. It does not for objects and dates. */
   #isPrimitive(type: Type): boolean {
-    return this.#members(type).every(({ kind }) => !/^(unknown|date|bytes|array|set|map|tuple|object)$/.test(kind));
+    return unionMembers(type, this.types).every(({ kind }) =>
+      !/^(unknown|date|bytes|array|set|map|tuple|object)$/.test(kind)
+    );
   }
 
-  #members(type: Type): readonly Type[] {
-    const resolved = resolve(type, this.types);
-    return resolved.kind === "union" ? unionMembers(resolved, this.types) : [resolved];
-  }
-
-  #map(type: Kind<"map">): JsonSchema {
+  #map(type: TypeOf<"map">): JsonSchema {
     const key = this.of(type.key);
     const value = this.of(type.value);
     const { minItems, maxItems } = itemBounds(type);
@@ -148,7 +143,7 @@ export class JsonSchemas {
     };
   }
 
-  #tuple({ items, rest }: Kind<"tuple">): JsonSchema {
+  #tuple({ items, rest }: TypeOf<"tuple">): JsonSchema {
     const elements = items.map(({ type, optional }) =>
       optional ? { anyOf: [this.of(type), { type: "null" }] } : this.of(type)
     );
@@ -161,7 +156,7 @@ export class JsonSchemas {
     };
   }
 
-  #object({ properties, index, checks }: Kind<"object">): JsonSchema {
+  #object({ properties, index, checks }: TypeOf<"object">): JsonSchema {
     const entries = Object.entries(properties);
     const required = entries.filter(([, { optional, type }]) => !optional && !this.mayBeAbsent(type)).map(([name]) =>
       name
@@ -180,7 +175,7 @@ export class JsonSchemas {
   }
 
   /** Converts a union. Literals of one JSON type become an `enum`, which client generators understand. */
-  #union({ members }: Kind<"union">): JsonSchema {
+  #union({ members }: TypeOf<"union">): JsonSchema {
     const literals = members.flatMap((member) => member.kind === "literal" ? [member.value] : []);
     const enums = [...Map.groupBy(literals, (value) => typeof value)].map(([type, values]) => ({ type, enum: values }));
     const others = members.filter(({ kind }) => kind !== "literal").map((member) => this.of(member));
@@ -189,7 +184,7 @@ export class JsonSchemas {
   }
 }
 
-function numberSchema(type: Kind<"number" | "integer">): JsonSchema {
+function numberSchema(type: TypeOf<"number" | "integer">): JsonSchema {
   const { checks, format } = type;
   const bits = type.kind === "integer" ? Number(type.format.slice(1)) : undefined;
   const isSigned = format?.startsWith("i") === true;
@@ -210,7 +205,7 @@ function numberSchema(type: Kind<"number" | "integer">): JsonSchema {
 }
 
 /** Converts a bigint type. JSON Schema cannot compare numbers in strings, so the bounds go into the description. */
-function bigintSchema({ format, minimum, maximum, checks }: Kind<"bigint">): JsonSchema {
+function bigintSchema({ format, minimum, maximum, checks }: TypeOf<"bigint">): JsonSchema {
   const bounds = Object.entries({ minimum, maximum, ...checks }).filter(([, bound]) => bound !== undefined);
   return {
     type: "string",
@@ -220,7 +215,7 @@ function bigintSchema({ format, minimum, maximum, checks }: Kind<"bigint">): Jso
   };
 }
 
-function textSchema({ pattern, minLength, maxLength, checks }: Kind<"string">): JsonSchema {
+function textSchema({ pattern, minLength, maxLength, checks }: TypeOf<"string">): JsonSchema {
   const all = [...pattern === undefined ? [] : [pattern], ...checks?.patterns ?? []];
   const [first, ...further] = all.flatMap((one) => portablePattern(one) ?? []);
   const told = all.filter((one) => portablePattern(one) === undefined).map((one) => `Matches \`/${one}/u\`.`);
@@ -248,7 +243,7 @@ function portablePattern(pattern: string): string | undefined {
   return isPortable ? portable : undefined;
 }
 
-function bytesSchema({ minLength, maxLength, checks }: Kind<"bytes">): JsonSchema {
+function bytesSchema({ minLength, maxLength, checks }: TypeOf<"bytes">): JsonSchema {
   const inBase64 = (bytes: number | undefined) => bytes === undefined ? undefined : 4 * Math.ceil(bytes / 3);
   return {
     type: "string",
@@ -259,7 +254,7 @@ function bytesSchema({ minLength, maxLength, checks }: Kind<"bytes">): JsonSchem
   };
 }
 
-function itemBounds({ minItems, maxItems, checks }: Kind<"array" | "set" | "map">): JsonSchema {
+function itemBounds({ minItems, maxItems, checks }: TypeOf<"array" | "set" | "map">): JsonSchema {
   return {
     minItems: tightest(Math.max, minItems, checks?.minItems),
     maxItems: tightest(Math.min, maxItems, checks?.maxItems),
@@ -269,9 +264,4 @@ function itemBounds({ minItems, maxItems, checks }: Kind<"array" | "set" | "map"
 function tightest(choose: (...bounds: number[]) => number, ...bounds: (number | undefined)[]): number | undefined {
   const given = bounds.filter((bound) => bound !== undefined);
   return given.length === 0 ? undefined : choose(...given);
-}
-
-/** Parses an example as JSON, or else returns it as text. */
-function valueOf(text: string): unknown {
-  return orElse(() => JSON.parse(text), text);
 }

@@ -5,6 +5,7 @@ import {
   resolve,
   type ResolvedType,
   type Type,
+  type TypeOf,
   typeText,
   unionMembers,
   unionPlan,
@@ -14,8 +15,7 @@ import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, 
 import { alternativesText, literalText, unionTable } from "./union_decision_table.ts";
 import { literalName, literalOf, variantNames } from "./variant_names.ts";
 
-type Of<Kind extends Type["kind"]> = Extract<Type, { kind: Kind }>;
-type Collection = Of<"array" | "set" | "map" | "object">;
+type Collection = TypeOf<"array" | "set" | "map" | "object">;
 type Without<Whole, Keys extends PropertyKey> = Whole extends unknown ? Omit<Whole, Keys> : never;
 
 const SCALAR_TEXTS: { readonly [Kind in ScalarKind]?: string } = {
@@ -168,7 +168,7 @@ export class ShapeTable {
   }
 
   /** The declaration of an object, also of one that has only an index signature. */
-  objectOf(type: Of<"object">, name: string): ObjectShape {
+  objectOf(type: TypeOf<"object">, name: string): ObjectShape {
     return this.#declare("object", type, name, () => {
       const kindOf = (part: Type): Type["kind"] => resolve(part, this.definitions).kind;
       const properties = Object.entries(type.properties)
@@ -185,14 +185,14 @@ export class ShapeTable {
     }) as ObjectShape;
   }
 
-  #tuple(type: Of<"tuple">, name: string): Shape {
+  #tuple(type: TypeOf<"tuple">, name: string): Shape {
     return this.#declare("tuple", type, name, () => {
       const fields = type.items.map((item, index) => this.slot(`item${index}`, item, `${name} item${index}`));
       return type.rest === undefined ? { fields } : { fields, rest: this.shapeOf(type.rest, `${name} rest`) };
     });
   }
 
-  #nullable(type: Of<"union">, name: string): Shape {
+  #nullable(type: TypeOf<"union">, name: string): Shape {
     const written = type.members.filter((member) => !isNil(resolve(member, this.definitions)));
     // If only one member is neither null nor undefined, use that member's own shape. So `Color | null` refers to the
     // declared type Color, and not to a new union.
@@ -202,7 +202,7 @@ export class ShapeTable {
   }
 
   /** The shape of a union's members other than null and undefined. */
-  #union(type: Of<"union">, name: string): Shape {
+  #union(type: TypeOf<"union">, name: string): Shape {
     const known = this.#known.get(type);
     if (known !== undefined) return known;
     const plan = unionPlan(type, this.definitions);
@@ -229,7 +229,7 @@ function isNil({ kind }: ResolvedType): boolean {
   return kind === "null" || kind === "undefined";
 }
 
-function isRecord(type: Of<"object">): boolean {
+function isRecord(type: TypeOf<"object">): boolean {
   return type.index !== undefined && Object.keys(type.properties).length === 0;
 }
 

@@ -1,7 +1,6 @@
-import type { ResolvedType, Type } from "../../schema/mod.ts";
+import type { ResolvedType, TypeOf } from "../../schema/mod.ts";
 import { pydanticPattern } from "./pydantic_pattern.ts";
 
-type Of<Kind extends Type["kind"]> = Extract<Type, { kind: Kind }>;
 type Bound = number | string | bigint | undefined;
 
 /** Returns the `Annotated` metadata that enforces a type's constraints, except `@format`. */
@@ -34,7 +33,7 @@ export function annotated(type: string, ...metadata: string[]): string {
   return metadata.length === 0 ? type : `Annotated[${type}, ${metadata.join(", ")}]`;
 }
 
-function numberConstraints(type: Of<"number" | "integer" | "bigint">): string[] {
+function numberConstraints(type: TypeOf<"number" | "integer" | "bigint">): string[] {
   const { checks } = type;
   const [least, most] = type.kind === "number" ? [] : rangeOf(type.format);
   return [
@@ -54,7 +53,7 @@ function rangeOf(format: string | undefined): [bigint, bigint] {
   return [format?.startsWith("u") ? 0n : -count / 2n, (format?.startsWith("i") ? count / 2n : count) - 1n];
 }
 
-function textConstraints({ pattern, minLength, maxLength, checks }: Of<"string">): string[] {
+function textConstraints({ pattern, minLength, maxLength, checks }: TypeOf<"string">): string[] {
   const [first, ...further] = [...pattern === undefined ? [] : [pattern], ...checks?.patterns ?? []]
     .map((one) => `pydantic.Field(pattern=${pydanticPattern(one)})`);
   const least = tightest("least", [minLength, checks?.minLength]);

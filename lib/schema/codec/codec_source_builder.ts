@@ -1,7 +1,4 @@
-import { type Definitions, type Type, typeText } from "../types/mod.ts";
-
-/** The composite kinds of types, which error messages refer to by name because they are long when spelled out. */
-const STRUCTURES: ReadonlySet<Type["kind"]> = new Set(["object", "array", "set", "map", "tuple", "ref"]);
+import { type Definitions, hasParts, type Type, typeText } from "../types/mod.ts";
 
 /**
  * Builds the source code of one codec. Nothing from a schema enters the code verbatim: names and literals go through
@@ -132,5 +129,5 @@ export function propertyPath(name: string): string {
 
 /** Whether a type is short enough to spell out in errors. A reader knows what a number is, but not what `Age` is. */
 function isPlain(type: Type): boolean {
-  return type.kind === "union" ? type.members.every(isPlain) : !STRUCTURES.has(type.kind);
+  return type.kind === "union" ? type.members.every(isPlain) : type.kind !== "ref" && !hasParts(type);
 }

@@ -1,9 +1,8 @@
 import { counted } from "../../base/mod.ts";
-import { type ItemBounds, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
-import { checkItems } from "./constraint_code.ts";
+import { type ItemBounds, resolve, type Type, type TypeOf, unionMembers } from "../types/mod.ts";
+import { checkItems, uniqueCode } from "./constraint_code.ts";
 import { numberCode } from "./decode_scalars.ts";
 import type { DecoderSource } from "./decoder_source.ts";
-import { uniqueCode } from "./unfingerprinted_constraint_code.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 import { type ListShape, requiredCount } from "./wire_layout.ts";
 
@@ -57,7 +56,7 @@ export function sequenceFunction(
   source: DecoderSource,
   name: string,
   written: Type,
-  type: Extract<ResolvedType, { kind: "array" | "set" }>,
+  type: TypeOf<"array" | "set">,
 ): string {
   const { program } = source;
   const isArray = type.kind === "array";
@@ -89,12 +88,7 @@ function readItem(source: DecoderSource, written: Type, at: string): [before: st
 }
 
 /** The function that decodes a map. */
-export function mapFunction(
-  source: DecoderSource,
-  name: string,
-  written: Type,
-  type: Extract<ResolvedType, { kind: "map" }>,
-): string {
+export function mapFunction(source: DecoderSource, name: string, written: Type, type: TypeOf<"map">): string {
   const { program } = source;
   const header = countCode(source, "mapCount", 2, program.expected(written), "at") +
     checkItems(program, type, "n", "at") + chargeCode(source, "at");

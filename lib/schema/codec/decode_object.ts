@@ -1,9 +1,8 @@
 import type { Property, Type } from "../types/mod.ts";
-import { checkFurtherText } from "./constraint_code.ts";
+import { checkFurtherText, propertyCountCode } from "./constraint_code.ts";
 import { chargeCode, countCode } from "./decode_collections.ts";
 import { equals, textHeaderCode } from "./decode_scalars.ts";
 import type { DecoderSource } from "./decoder_source.ts";
-import { propertyCountCode } from "./unfingerprinted_constraint_code.ts";
 import { KeyTable } from "./property_key_table.ts";
 import { propertyPath, quote } from "./codec_source_builder.ts";
 import { type ObjectType, textBytes, wireOrder } from "./wire_layout.ts";

@@ -1,4 +1,4 @@
-import type { ResolvedType } from "../types/mod.ts";
+import type { TypeOf } from "../types/mod.ts";
 import { checkBytes, checkNumber } from "./constraint_code.ts";
 import type { DecoderSource } from "./decoder_source.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
@@ -26,7 +26,7 @@ export function equals(program: CodecSourceBuilder, bytes: readonly number[], of
  */
 export function numberCode(
   source: DecoderSource,
-  type: Extract<ResolvedType, { kind: "number" | "integer" }>,
+  type: TypeOf<"number" | "integer">,
   target: string,
   at: string,
   expected: string,
@@ -102,13 +102,7 @@ ${program.refuseIf(`${target} === undefined`, () => `failure(${at}, "expected UT
 }
 
 /** Code that reads binary data and checks its length. */
-export function bytesCode(
-  source: DecoderSource,
-  type: Extract<ResolvedType, { kind: "bytes" }>,
-  target: string,
-  expected: string,
-  at: string,
-) {
+export function bytesCode(source: DecoderSource, type: TypeOf<"bytes">, target: string, expected: string, at: string) {
   const { program } = source;
   // Check the claimed length before the bytes are copied.
   const lengthChecks = checkBytes(program, type, "claimed", at);

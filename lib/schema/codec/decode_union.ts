@@ -1,5 +1,5 @@
 import { type Decision, nilMeaning, type ScalarCategory, type UnionPlan, unionPlan } from "../unions/mod.ts";
-import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import { type Type, type TypeOf, unionMembers } from "../types/mod.ts";
 import { checkBigint, checkNumber, checkText } from "./constraint_code.ts";
 import { bigintCode, equals, numberCode, textCode } from "./decode_scalars.ts";
 import type { DecoderSource } from "./decoder_source.ts";
@@ -14,7 +14,7 @@ const COMPARED_LITERALS_MAX = 16;
 export function unionCode(
   source: DecoderSource,
   written: Type,
-  type: Extract<ResolvedType, { kind: "union" }>,
+  type: TypeOf<"union">,
   target: string,
   at: string,
 ): string {

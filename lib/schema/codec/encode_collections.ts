@@ -1,8 +1,7 @@
 import { counted } from "../../base/mod.ts";
-import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
-import { checkItems } from "./constraint_code.ts";
+import { type ResolvedType, type Type, type TypeOf, unionMembers } from "../types/mod.ts";
+import { checkItems, uniqueCode } from "./constraint_code.ts";
 import type { EncoderSource } from "./encoder_source.ts";
-import { uniqueCode } from "./unfingerprinted_constraint_code.ts";
 import { HEADER_BYTES_MAX } from "./length_headers.ts";
 import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";
 import type { CodecSourceBuilder } from "./codec_source_builder.ts";
@@ -13,7 +12,7 @@ export function sequenceFunction(
   source: EncoderSource,
   name: string,
   written: Type,
-  type: Extract<ResolvedType, { kind: "array" | "set" }>,
+  type: TypeOf<"array" | "set">,
 ): string {
   const { program } = source;
   const isArray = type.kind === "array";
@@ -65,12 +64,7 @@ function arrivesAsItIs(type: ResolvedType): boolean {
 }
 
 /** The function that encodes a map. */
-export function mapFunction(
-  source: EncoderSource,
-  name: string,
-  written: Type,
-  type: Extract<ResolvedType, { kind: "map" }>,
-): string {
+export function mapFunction(source: EncoderSource, name: string, written: Type, type: TypeOf<"map">): string {
   const { program } = source;
   const before = source.refuse("!(v instanceof Map)", () => program.expected(written), "v", "at") +
     "const n = v.size;\n" + checkItems(program, type, "n", "at");

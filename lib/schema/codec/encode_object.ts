@@ -1,8 +1,7 @@
 import type { Property, TextChecks, Type } from "../types/mod.ts";
-import { checkFurtherText } from "./constraint_code.ts";
+import { checkFurtherText, propertyCountCode } from "./constraint_code.ts";
 import { storeText } from "./encode_scalars.ts";
 import type { EncoderSource } from "./encoder_source.ts";
-import { propertyCountCode } from "./unfingerprinted_constraint_code.ts";
 import { HEADER_BYTES_MAX } from "./length_headers.ts";
 import { KeyTable } from "./property_key_table.ts";
 import { combine, type Piece, sequence } from "./encoder_fragments.ts";

@@ -1,4 +1,4 @@
-import type { ResolvedType } from "../types/mod.ts";
+import type { TypeOf } from "../types/mod.ts";
 import { checkNumber } from "./constraint_code.ts";
 import type { EncoderSource } from "./encoder_source.ts";
 import { NUMBER_BYTES_MAX } from "./number_codec.ts";
@@ -23,7 +23,7 @@ ${program.refuseIf("p < 0", () => `mismatch(${at}, "a value that can be sent", $
 /** Checks and writes a number. */
 export function numberPiece(
   source: EncoderSource,
-  type: Extract<ResolvedType, { kind: "number" | "integer" }>,
+  type: TypeOf<"number" | "integer">,
   value: string,
   expected: () => string,
   at: string,
@@ -71,7 +71,7 @@ ${program.refuseIf(`${time} !== ${time}`, () => `failure(${at}, "expected a vali
 }
 
 /** Code that writes a number that was checked. */
-export function storeNumber(type: Extract<ResolvedType, { kind: "number" | "integer" }>, value: string): string {
+export function storeNumber(type: TypeOf<"number" | "integer">, value: string): string {
   if (type.kind === "integer") {
     return `if (${value} >= 0 && ${value} < 128) b[p++] = ${value};
 else if (${value} >= 0 && ${value} < 256) { b[p] = 204; b[p + 1] = ${value}; p += 2; }

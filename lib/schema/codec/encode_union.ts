@@ -1,5 +1,5 @@
 import { type Alternative, type Decision, type ScalarCategory, type UnionPlan, unionPlan } from "../unions/mod.ts";
-import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import { type Type, type TypeOf, unionMembers } from "../types/mod.ts";
 import { propertyValue } from "./encode_object.ts";
 import { literal, storeBigint, storeNumber, storeText } from "./encode_scalars.ts";
 import type { EncoderSource } from "./encoder_source.ts";
@@ -14,7 +14,7 @@ import { type CodecSourceBuilder, propertySuffix, quote } from "./codec_source_b
 export function unionPiece(
   source: EncoderSource,
   written: Type,
-  type: Extract<ResolvedType, { kind: "union" }>,
+  type: TypeOf<"union">,
   value: string,
   at: string,
 ): Piece {

@@ -1,10 +1,10 @@
 import { GrowableBuffer } from "../../base/mod.ts";
-import { type Definitions, type Method, resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { type Definitions, type Method, resolve, type Type, type TypeOf } from "../types/mod.ts";
 import { writeMapHeader } from "./length_headers.ts";
 import { writeNumber } from "./number_codec.ts";
 import { writeText } from "./text_codec.ts";
 
-export type ObjectType = Extract<ResolvedType, { kind: "object" }>;
+export type ObjectType = TypeOf<"object">;
 
 /** The bytes of a string that is known when the code is made. */
 export function textBytes(text: string): number[] {

@@ -7,6 +7,7 @@ import {
   resolve,
   type ResolvedType,
   type Type,
+  type TypeOf,
   typeText,
   unionMembers,
 } from "../types/mod.ts";
@@ -56,8 +57,6 @@ const CHANGES_MAX = 1000;
 const TRIED_PAIR_COST = 256;
 /** The maximum number of union members that a message names. */
 const SHOWN_MEMBERS_MAX = 5;
-
-type Kind<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
 /** Two types to compare, each as written (for messages) and as resolved. */
 interface Pair extends Sides {
@@ -283,7 +282,7 @@ export class Comparison {
    * Compares a sent object type with the receiver's discriminated union. The receiver picks a member by the
    * discriminating property, so the sender's type must have literal values there.
    */
-  private compareWithObjects(from: Kind<"object">, objects: NonNullable<UnionPlan["objects"]>, pair: Pair): boolean {
+  private compareWithObjects(from: TypeOf<"object">, objects: NonNullable<UnionPlan["objects"]>, pair: Pair): boolean {
     const { property: name, members } = objects;
     const property = Object.hasOwn(from.properties, name) ? from.properties[name] : undefined;
     if (property === undefined || property.optional) return false;
@@ -337,7 +336,7 @@ export class Comparison {
   }
 
   /** Whether a literal is a value of a type without parts. */
-  private isLiteralOf(literal: Kind<"literal" | "bigintLiteral">, type: ResolvedType): boolean {
+  private isLiteralOf(literal: TypeOf<"literal" | "bigintLiteral">, type: ResolvedType): boolean {
     if (literal.kind === type.kind) return literal.value === type.value;
     const numericTo = numericType(type);
     const numericFrom = numericType(literal);
@@ -367,7 +366,7 @@ export class Comparison {
     if (!isSame(sent, expected)) this.compareRanges(sent, expected, unit, pair);
   }
 
-  private compareTexts(from: Kind<"string">, to: Kind<"string">, pair: Pair): void {
+  private compareTexts(from: TypeOf<"string">, to: TypeOf<"string">, pair: Pair): void {
     const sent = rangeOf(from.minLength, from.maxLength);
     this.compareCounts(sent, rangeOf(to.minLength, to.maxLength), "characters", pair);
     if (from.pattern === to.pattern) return;
@@ -378,7 +377,7 @@ export class Comparison {
     } else this.report(pair.path, false, pair.direction.exceeds(show(from.pattern), show(to.pattern)));
   }
 
-  private compareTupleWithArray(from: Kind<"tuple">, to: Kind<"array">, pair: Pair): void {
+  private compareTupleWithArray(from: TypeOf<"tuple">, to: TypeOf<"array">, pair: Pair): void {
     const required = from.items.filter((item) => !item.optional).length;
     const sent = rangeOf(required, from.rest === undefined ? from.items.length : undefined);
     const expected = rangeOf(to.minItems, to.maxItems);
@@ -431,7 +430,7 @@ export class Comparison {
     else if (to.rest !== undefined) this.report(`${path}[${count}]`, true, direction.further(`further ${unit}s`));
   }
 
-  private compareObjects(from: Kind<"object">, to: Kind<"object">, pair: Pair, discriminator?: string): void {
+  private compareObjects(from: TypeOf<"object">, to: TypeOf<"object">, pair: Pair, discriminator?: string): void {
     const { direction, path } = pair;
     const names = new Set([...Object.keys(to.properties), ...Object.keys(from.properties)]);
     if (discriminator !== undefined) names.delete(discriminator);
@@ -479,7 +478,7 @@ function withoutUndefined(type: Type, definitions: Definitions): Type | undefine
 }
 
 /** A declared property, or what an index signature says about all others. */
-function propertyOf(type: Kind<"object">, name: string): { type: Type; optional?: true } | undefined {
+function propertyOf(type: TypeOf<"object">, name: string): { type: Type; optional?: true } | undefined {
   if (Object.hasOwn(type.properties, name)) return type.properties[name];
   return type.index === undefined ? undefined : { type: type.index, optional: true };
 }

@@ -1,4 +1,4 @@
-import { type Definitions, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import { type Definitions, type ResolvedType, type Type, type TypeOf, unionMembers } from "../types/mod.ts";
 import type { UnionPlan } from "../unions/mod.ts";
 
 /**
@@ -26,7 +26,7 @@ export function coverage(sent: readonly ResolvedType[]): (member: ResolvedType) 
 /** Whether any `sent` object type has a tag that selects `member` in the receiver's discriminated union. */
 export function isSent(
   objects: NonNullable<UnionPlan["objects"]>,
-  member: Extract<ResolvedType, { kind: "object" }>,
+  member: TypeOf<"object">,
   sent: readonly ResolvedType[],
   sender: Definitions,
 ): boolean {

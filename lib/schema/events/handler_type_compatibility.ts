@@ -1,15 +1,7 @@
-import { didYouMean, GrowableBuffer } from "../../base/mod.ts";
+import { didYouMean, GrowableBuffer, succeeds } from "../../base/mod.ts";
 import { compileCodec } from "../codec/mod.ts";
 import { compareEventTypes } from "../compatibility/mod.ts";
-import {
-  type Definitions,
-  partsOf,
-  resolve,
-  type ResolvedType,
-  type Type,
-  typeText,
-  unionMembers,
-} from "../types/mod.ts";
+import { type Definitions, partsOf, type ResolvedType, type Type, typeText, unionMembers } from "../types/mod.ts";
 import type { EventHandler, EventType } from "./service_events.ts";
 import { optionExample, type OptionProblem, type WrittenOptions } from "./handler_options.ts";
 
@@ -43,7 +35,7 @@ export function misfits(published: EventType, { takes, shardBy, only }: EventHan
 
 /** The events of a type whose field at `path` is one of `keys`; undefined if there are none. */
 function narrowed({ type, types }: EventType, [name, ...rest]: string[], keys: readonly string[]): Type | undefined {
-  const members = membersOf(type, types).flatMap((member): Type[] => {
+  const members = unionMembers(type, types).flatMap((member): Type[] => {
     if (name === undefined) return keys.flatMap((key) => literalOf(member, key) ?? []);
     const { properties } = member as ResolvedType & { kind: "object" };
     const field = narrowed({ type: properties[name]!.type, types }, rest, keys);
@@ -77,12 +69,12 @@ export function shardingProblem(
     return refuse("shardBy names a field of the event, and the method has no parameter", "(e: { id: string }) => ...");
   }
   const { types } = takes;
-  const usable = fieldsOf(membersOf(takes.type, types)).find((name) => fieldAt(takes, name)?.every(isKey));
+  const usable = fieldsOf(unionMembers(takes.type, types)).find((name) => fieldAt(takes, name)?.every(isKey));
   const example = usable === undefined ? undefined : `shardBy: ${JSON.stringify(usable)}`;
   const field = fieldAt(takes, shardBy);
   if (field === undefined) {
     const steps = shardBy.split(".");
-    const around = steps.length === 1 ? membersOf(takes.type, types) : fieldAt(takes, steps.slice(0, -1).join("."));
+    const around = steps.length === 1 ? unionMembers(takes.type, types) : fieldAt(takes, steps.slice(0, -1).join("."));
     const near = didYouMean(steps.at(-1)!, fieldsOf(around ?? []));
     return refuse(`shardBy: ${typeText(takes.type)} has no field ${shardBy}.${near}`, example);
   }
@@ -104,12 +96,12 @@ export function shardingProblem(
 
 /** The types that a field may have; undefined if some events lack the field altogether. */
 function fieldAt({ type, types }: EventType, path: string): ResolvedType[] | undefined {
-  let members = membersOf(type, types);
+  let members = [...unionMembers(type, types)];
   for (const name of path.split(".")) {
     if (!fieldsOf(members).includes(name)) return undefined;
     members = members.flatMap((member) => {
       const property = (member as ResolvedType & { kind: "object" }).properties[name]!;
-      return [...membersOf(property.type, types), ...(property.optional ? [{ kind: "undefined" } as const] : [])];
+      return [...unionMembers(property.type, types), ...(property.optional ? [{ kind: "undefined" } as const] : [])];
     });
   }
   return members;
@@ -119,11 +111,6 @@ function fieldAt({ type, types }: EventType, path: string): ResolvedType[] | und
 function fieldsOf(members: readonly ResolvedType[]): string[] {
   const lists = members.map((member) => member.kind === "object" ? Object.keys(member.properties) : []);
   return (lists[0] ?? []).filter((name) => lists.every((list) => list.includes(name)));
-}
-
-function membersOf(type: Type, types: Definitions): ResolvedType[] {
-  const resolved = resolve(type, types);
-  return resolved.kind === "union" ? [...unionMembers(resolved, types)] : [resolved];
 }
 
 function isText(type: ResolvedType): boolean {
@@ -138,11 +125,5 @@ function isKey(type: ResolvedType): boolean {
 /** Whether a type accepts a key. An integer is also accepted for a bigint. */
 function admitsKey(type: ResolvedType, value: string | number | bigint): boolean {
   const isWidened = type.kind.startsWith("bigint") && Number.isInteger(value);
-  try {
-    compileCodec(type, {}, "").encode(isWidened ? BigInt(value) : value, new GrowableBuffer(64));
-    return true;
-  } catch {
-    // The codec throws for a value that the type does not allow.
-    return false;
-  }
+  return succeeds(() => compileCodec(type, {}, "").encode(isWidened ? BigInt(value) : value, new GrowableBuffer(64)));
 }

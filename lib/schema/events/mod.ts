@@ -13,17 +13,7 @@ export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";
 export * from "./service_events.ts";
 export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_options.ts";
 export { eventTypeOf, misfits, shardingProblem } from "./handler_type_compatibility.ts";
-export {
-  combinationProblems,
-  EVENT_NAME,
-  EVENT_NAME_RULE,
-  handlingOf,
-  isHandlerOption,
-  optionExample,
-  type OptionProblem,
-  optionProblems,
-  type WrittenOptions,
-} from "./handler_options.ts";
+export * from "./handler_options.ts";
 export { parseServiceEvents, readPeerEvents } from "./parse_events.ts";
 export { stagedEvent } from "./staged_event.ts";
 export { assertPublishable, KEY_LENGTH_MAX, PAYLOAD_BYTES_MAX } from "./publishable_event.ts";

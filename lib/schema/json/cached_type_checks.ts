@@ -6,11 +6,7 @@ class Memory<Known> {
   readonly #known = new WeakMap<Definitions, WeakMap<Type, Known>>();
 
   get(type: Type, definitions: Definitions, make: () => Known): Known {
-    let types = this.#known.get(definitions);
-    if (types === undefined) this.#known.set(definitions, types = new WeakMap());
-    let known = types.get(type);
-    if (known === undefined) types.set(type, known = make());
-    return known;
+    return this.#known.getOrInsertComputed(definitions, () => new WeakMap()).getOrInsertComputed(type, make);
   }
 }
 

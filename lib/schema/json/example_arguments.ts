@@ -1,6 +1,14 @@
 import { orElse } from "../../base/mod.ts";
 import { compileCheck } from "../codec/mod.ts";
-import { type Definitions, type ItemBounds, type Method, type Param, resolve, type Type } from "../types/mod.ts";
+import {
+  type Definitions,
+  type ItemBounds,
+  type Method,
+  type Param,
+  resolve,
+  type Type,
+  type TypeOf,
+} from "../types/mod.ts";
 import { randomValue } from "../random/mod.ts";
 import { type UnionPlan, unionPlan } from "../unions/mod.ts";
 import { readArguments } from "./command_arguments.ts";
@@ -135,7 +143,7 @@ function partsOf(type: Type, definitions: Definitions): Part[] {
 }
 
 /** Returns the properties for an example object: the required ones, and enough others to satisfy `minProperties`. */
-function propertiesOf({ properties, index, checks }: Extract<Type, { kind: "object" }>): Part[] {
+function propertiesOf({ properties, index, checks }: TypeOf<"object">): Part[] {
   const least = checks?.minProperties ?? 0;
   const all = Object.entries(properties);
   const required = all.filter(([, property]) => !property.optional);
@@ -157,7 +165,7 @@ function leastOf(type: Type): number {
 }
 
 /** A name for an entry of a dictionary, as simple as its constraints allow. */
-function keyFor(checks: Extract<Type, { kind: "string" }>["checks"], nth: number): string {
+function keyFor(checks: TypeOf<"string">["checks"], nth: number): string {
   const word = `key${nth === 0 ? "" : nth + 1}`;
   if (checks === undefined) return word;
   const type = { kind: "string", checks } as const;
@@ -205,7 +213,7 @@ function drawn(type: Type, otherwise: unknown, nth = 0, definitions: Definitions
 }
 
 /** A number that keeps the type's constraints. */
-function numberFor(type: Extract<Type, { kind: "number" | "integer" }>, nth: number): unknown {
+function numberFor(type: TypeOf<"number" | "integer">, nth: number): unknown {
   const { minimum, maximum, checks } = type;
   if (checks === undefined) {
     return minimum === undefined && maximum !== undefined ? maximum - nth : (minimum ?? 1) + nth;
@@ -218,7 +226,7 @@ function numberFor(type: Extract<Type, { kind: "number" | "integer" }>, nth: num
 }
 
 /** A word of text that keeps the type's constraints. */
-function textFor(name: string, type: Extract<Type, { kind: "string" }>, nth: number): string {
+function textFor(name: string, type: TypeOf<"string">, nth: number): string {
   if (type.checks !== undefined) return String(drawn(type, "text", nth));
   const text = `${name === "name" ? "World" : "text"}${nth === 0 ? "" : nth + 1}`;
   const { minLength = 0, maxLength = Infinity, pattern = "" } = type;

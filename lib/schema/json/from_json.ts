@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { type Alternative, type Decision, unionPlan } from "../unions/mod.ts";
-import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { type Definitions, resolve, type ResolvedType, type Type, type TypeOf } from "../types/mod.ts";
 import { alternativesFor } from "./match_union_members.ts";
 import { isDate, isDecimal, isNumberWord, withPlusOffset } from "./scalar_formats.ts";
 import { byForm, isPairs, mapsBesideLists } from "./map_forms.ts";
@@ -89,12 +89,7 @@ class JsonReader {
     }
   }
 
-  #readList(
-    json: unknown,
-    type: Extract<ResolvedType, { kind: "array" | "set" | "tuple" }>,
-    path: string,
-    depth: number,
-  ): unknown {
+  #readList(json: unknown, type: TypeOf<"array" | "set" | "tuple">, path: string, depth: number): unknown {
     if (!Array.isArray(json)) return json;
     const items = json.map((item, index) => {
       const element = type.kind === "tuple" ? type.items[index] : undefined;
@@ -105,7 +100,7 @@ class JsonReader {
     return type.kind !== "set" ? items : isView(items) ? setView(items) : new Set(items);
   }
 
-  #readMap(json: unknown, type: Extract<ResolvedType, { kind: "map" }>, path: string, depth: number): unknown {
+  #readMap(json: unknown, type: TypeOf<"map">, path: string, depth: number): unknown {
     if (!isObject(json) && !isPairs(json)) return json;
     const hasTextKeys = isObject(json);
     const readEntry = (written: unknown, jsonValue: unknown): [unknown, unknown] => {
@@ -126,7 +121,7 @@ class JsonReader {
     return map;
   }
 
-  #readObject(json: unknown, type: Extract<ResolvedType, { kind: "object" }>, path: string, depth: number): unknown {
+  #readObject(json: unknown, type: TypeOf<"object">, path: string, depth: number): unknown {
     if (!isObject(json)) return json;
     let hasSkipped = false;
     const readProperty = (value: unknown, name: string, skipped?: symbol): unknown => {
@@ -147,7 +142,7 @@ class JsonReader {
     return object;
   }
 
-  #readUnion(json: unknown, type: Extract<ResolvedType, { kind: "union" }>, path: string, depth: number): unknown {
+  #readUnion(json: unknown, type: TypeOf<"union">, path: string, depth: number): unknown {
     const maps = mapsBesideLists(json, type, this.definitions);
     if (maps.length === 0) return this.#readMember(json, type, path, depth);
     return this.#once(json as object, type, () => {
@@ -159,7 +154,7 @@ class JsonReader {
     });
   }
 
-  #readMember(json: unknown, type: Extract<ResolvedType, { kind: "union" }>, path: string, depth: number): unknown {
+  #readMember(json: unknown, type: TypeOf<"union">, path: string, depth: number): unknown {
     const decision = decisionFor(json, type, this.definitions);
     if (decision !== undefined) return this.#readFirst(json as object, decision, path, depth);
     const member = memberFor(json, type, this.definitions);
@@ -183,10 +178,7 @@ class JsonReader {
    * error.
    */
   #once(json: object, by: Decision | ResolvedType, make: () => Attempt): unknown {
-    let tried = this.#tried.get(json);
-    if (tried === undefined) this.#tried.set(json, tried = new Map());
-    let result = tried.get(by);
-    if (result === undefined) tried.set(by, result = make());
+    const result = this.#tried.getOrInsertComputed(json, () => new Map()).getOrInsertComputed(by, make);
     if ("problem" in result) throw result.problem;
     return result.value;
   }
@@ -236,11 +228,7 @@ function attempt(read: () => unknown): Attempt {
 }
 
 /** Returns the decision table for a list or an object, if several members of the union could accept it. */
-function decisionFor(
-  json: unknown,
-  union: Extract<ResolvedType, { kind: "union" }>,
-  definitions: Definitions,
-): Decision | undefined {
+function decisionFor(json: unknown, union: TypeOf<"union">, definitions: Definitions): Decision | undefined {
   if (typeof json !== "object" || json === null || json instanceof Uint8Array) return undefined;
   const { list, lists, maps } = unionPlan(union, definitions);
   if (!Array.isArray(json)) return maps;
@@ -249,11 +237,7 @@ function decisionFor(
 }
 
 /** Returns the union member to convert `json` to. Undefined if the value needs no conversion, or fits no member. */
-function memberFor(
-  json: unknown,
-  union: Extract<ResolvedType, { kind: "union" }>,
-  definitions: Definitions,
-): Type | undefined {
+function memberFor(json: unknown, union: TypeOf<"union">, definitions: Definitions): Type | undefined {
   const plan = unionPlan(union, definitions);
   switch (typeof json) {
     case "string":

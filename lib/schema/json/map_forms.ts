@@ -1,5 +1,5 @@
 import { type Alternative, unionPlan } from "../unions/mod.ts";
-import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { type Definitions, resolve, type Type, type TypeOf } from "../types/mod.ts";
 import { takesKeys } from "./cached_type_checks.ts";
 
 /*
@@ -7,7 +7,7 @@ import { takesKeys } from "./cached_type_checks.ts";
  * the member, and an array of pairs may be a list, too.
  */
 
-type MapType = Extract<ResolvedType, { kind: "map" }>;
+type MapType = TypeOf<"map">;
 
 /** Whether JSON has the form of a Map whose keys are not text. */
 export function isPairs(json: unknown): json is [unknown, unknown][] {

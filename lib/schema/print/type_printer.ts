@@ -6,6 +6,7 @@ import {
   propertyName,
   type Type,
   typeLine,
+  type TypeOf,
 } from "../types/mod.ts";
 import { comment, constraintTags, documentation, type Reader } from "./doc_comments.ts";
 import { parameterIdentifiers, typeIdentifiers } from "./identifiers.ts";
@@ -102,7 +103,7 @@ export class TypePrinter {
     }
   }
 
-  private block(type: Extract<Type, { kind: "object" }>, indent: string): string {
+  private block(type: TypeOf<"object">, indent: string): string {
     const inner = indent + INDENT;
     const lines = Object.entries(type.properties).map(([name, property]) =>
       `${comment(documentation(property, property.type, this.reader), inner)}${inner}${propertyName(name)}${

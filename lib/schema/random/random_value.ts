@@ -2,7 +2,15 @@ import { CellError } from "../../base/mod.ts";
 import { BIGINT_RANGES, INTEGER_RANGES } from "../document/mod.ts";
 import { samplePattern } from "../regex/mod.ts";
 import { drawChecked } from "./constrained_value.ts";
-import { type Definitions, partsOf, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
+import {
+  type Definitions,
+  partsOf,
+  resolve,
+  type ResolvedType,
+  type Type,
+  type TypeOf,
+  unionMembers,
+} from "../types/mod.ts";
 
 /** The depth from which the generator always picks the choice that terminates soonest. */
 const DEPTH_MAX = 4;
@@ -148,7 +156,7 @@ class ValueGenerator {
     }
   }
 
-  private tuple(type: Extract<ResolvedType, { kind: "tuple" }>, depth: number): unknown[] {
+  private tuple(type: TypeOf<"tuple">, depth: number): unknown[] {
     const items: unknown[] = [];
     for (const item of type.items) {
       if (item.optional && !this.takes(item.type, depth)) return items;
@@ -161,7 +169,7 @@ class ValueGenerator {
     return items;
   }
 
-  private object(type: Extract<ResolvedType, { kind: "object" }>, depth: number): unknown {
+  private object(type: TypeOf<"object">, depth: number): unknown {
     const object: { [name: string]: unknown } = {};
     for (const [name, property] of Object.entries(type.properties)) {
       if (property.optional && !this.takes(property.type, depth)) continue;
@@ -203,7 +211,7 @@ class ValueGenerator {
     return least + this.below(Math.min(FURTHER_ELEMENTS_MAX, greatest - least) + 1);
   }
 
-  private number(type: Extract<ResolvedType, { kind: "number" }>): number {
+  private number(type: TypeOf<"number">): number {
     const least = type.minimum ?? -Infinity;
     const greatest = type.maximum ?? Infinity;
     const fit = (value: number): number => (type.format === "f32" ? Math.fround(value) : value);

@@ -5,6 +5,11 @@ import type { Definitions, Type } from "./schema.ts";
 /** A type that is not a reference to a named type. */
 export type ResolvedType = Exclude<Type, { kind: "ref" }>;
 
+const WITH_PARTS: ReadonlySet<Type["kind"]> = new Set(["array", "set", "map", "tuple", "object", "union"]);
+
+/** The types of some kinds. */
+export type TypeOf<Kind extends Type["kind"]> = Extract<Type, { kind: Kind }>;
+
 /** Follows references to the underlying type. Throws INVALID_ARGUMENT for an undefined name or a cycle of aliases. */
 export function resolve(type: Type, definitions: Definitions): ResolvedType {
   let current = type;
@@ -121,21 +126,14 @@ function expandedMembers(type: Type, definitions: Definitions): Pick<Expansion, 
  * type.
  */
 function primitiveKey(type: ResolvedType): string | undefined {
-  switch (type.kind) {
-    case "array":
-    case "set":
-    case "map":
-    case "tuple":
-    case "object":
-    case "union":
-      return undefined;
-    case "literal":
-      return `${typeof type.value} ${type.value}`;
-    default:
-      return JSON.stringify(
-        Object.entries(type).filter(([name]) => name !== "checks").sort(([a], [b]) => (a < b ? -1 : 1)),
-      );
-  }
+  if (hasParts(type)) return undefined;
+  if (type.kind === "literal") return `${typeof type.value} ${type.value}`;
+  return JSON.stringify(Object.entries(type).filter(([name]) => name !== "checks").sort(([a], [b]) => a < b ? -1 : 1));
+}
+
+/** Whether a type is made of other types. */
+export function hasParts({ kind }: Type): boolean {
+  return WITH_PARTS.has(kind);
 }
 
 function withWholeBoolean(members: ResolvedType[]): ResolvedType[] {

@@ -11,6 +11,7 @@ import {
   type ResolvedType,
   type TupleElement,
   type Type,
+  type TypeOf,
   unionMembers,
 } from "../types/mod.ts";
 
@@ -19,8 +20,6 @@ import {
  * costs 1.
  */
 const COMPARISON_STEPS = 8;
-
-type Kind<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
 /**
  * Finds values that change when decoded as another type: plain MessagePack encodes a Set like an array, and a decoder
@@ -142,7 +141,7 @@ export class AmbiguousEncodings {
       if (member.kind === "set") return "new Set()";
       return member.kind === "tuple" && member.items.length > 0 ? "[...]" : "[]";
     }
-    const lists = [reader, member] as Kind<"array" | "set" | "tuple">[];
+    const lists = [reader, member] as TypeOf<"array" | "set" | "tuple">[];
     const count = Math.max(...lists.map((list) => list.kind === "tuple" ? list.items.length : 0));
     this.charge(count);
     for (let index = 0; index <= count; index++) {
@@ -188,7 +187,7 @@ export class AmbiguousEncodings {
     return example === undefined ? undefined : `new Map([[${example}, ...]])`;
   }
 
-  private objects(reader: Kind<"object">, member: Kind<"object">, isTested: boolean): string | undefined {
+  private objects(reader: TypeOf<"object">, member: TypeOf<"object">, isTested: boolean): string | undefined {
     for (const [name, { type }] of Object.entries(member.properties)) {
       const declared = Object.hasOwn(reader.properties, name) ? reader.properties[name] : undefined;
       const example = this.inProperty(declared, declared?.type ?? reader.index, type, isTested);
@@ -281,6 +280,6 @@ function itemAt(list: Alternative, index: number): TupleElement | undefined {
   return list.kind === "tuple" ? list.items[index] : undefined;
 }
 
-function elementAt(list: Kind<"array" | "set" | "tuple">, index: number): Type | undefined {
+function elementAt(list: TypeOf<"array" | "set" | "tuple">, index: number): Type | undefined {
   return list.kind === "tuple" ? list.items[index]?.type ?? list.rest : list.items;
 }

@@ -1,4 +1,4 @@
-import { type ResolvedType, typeText } from "../types/mod.ts";
+import { type TypeOf, typeText } from "../types/mod.ts";
 
 /** Up to this many names, probing the object for each is faster than looking up each of the object's keys. */
 const TRIED_NAMES_MAX = 16;
@@ -7,7 +7,7 @@ const TRIED_NAMES_MAX = 16;
  * A union member that is encoded as an array or a map, so that its first byte may not distinguish it from other
  * members.
  */
-export type Alternative = Extract<ResolvedType, { kind: "array" | "set" | "tuple" | "map" | "object" }>;
+export type Alternative = TypeOf<"array" | "set" | "tuple" | "map" | "object">;
 
 /** The properties that the members of a union declare. */
 export class DeclaredProperties {

@@ -8,14 +8,13 @@ import {
   resolve,
   type ResolvedType,
   type Type,
+  type TypeOf,
   unionMembers,
   unionSize,
 } from "../types/mod.ts";
 
 /** The value of a discriminating property. */
 export type LiteralValue = string | number | boolean;
-
-type Kind<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
 /**
  * The plan for finding a value's union member, in JavaScript and on the wire. Members are distinguished by the category
@@ -32,18 +31,18 @@ export interface UnionPlan {
    * the literals.
    */
   numbers: number[];
-  number?: Extract<ResolvedType, { kind: "number" | "integer" }>;
+  number?: TypeOf<"number" | "integer">;
   /** The bigint literals, in decimal. */
   bigints: string[];
-  bigint?: Extract<ResolvedType, { kind: "bigint" }>;
+  bigint?: TypeOf<"bigint">;
   strings: string[];
-  string?: Extract<ResolvedType, { kind: "string" }>;
-  bytes?: Extract<ResolvedType, { kind: "bytes" }>;
-  date?: Extract<ResolvedType, { kind: "date" }>;
+  string?: TypeOf<"string">;
+  bytes?: TypeOf<"bytes">;
+  date?: TypeOf<"date">;
   /** The one member that is an array on the wire. */
-  list?: Extract<ResolvedType, { kind: "array" | "set" | "tuple" }>;
+  list?: TypeOf<"array" | "set" | "tuple">;
   /** The one member that is a map on the wire, unless `objects` is set. */
-  map?: Extract<ResolvedType, { kind: "map" | "object" }>;
+  map?: TypeOf<"map" | "object">;
   objects?: DiscriminatedObjects;
   /** Several members that are arrays on the wire; `list` is not set then. */
   lists?: Decision;
@@ -53,7 +52,7 @@ export interface UnionPlan {
    * Members of one category with different constraints or formats, in the order in which they are tried. The category's
    * own field then holds a type that covers them all.
    */
-  scalars: { [Category in ScalarCategory]?: Kind<ScalarKind>[] };
+  scalars: { [Category in ScalarCategory]?: TypeOf<ScalarKind>[] };
 }
 
 /** The scalar categories that can have several non-literal members. */
@@ -63,10 +62,10 @@ type ScalarKind = "number" | "integer" | "bigint" | "string" | "bytes";
 /** Object types that are told apart by one property. */
 export interface DiscriminatedObjects {
   property: string;
-  members: { values: LiteralValue[]; type: Extract<ResolvedType, { kind: "object" }> }[];
+  members: { values: LiteralValue[]; type: TypeOf<"object"> }[];
 }
 
-type ObjectType = Extract<ResolvedType, { kind: "object" }>;
+type ObjectType = TypeOf<"object">;
 
 /** Caches the plan of each union. Schemas are immutable, and a plan is needed for every value. */
 const plans = new WeakMap<Definitions, WeakMap<Type, { plan: UnionPlan; steps: number }>>();
@@ -115,13 +114,13 @@ function planOf(
   const maps: Alternative[] = [];
   for (const member of members) addMember(plan, lists, maps, member);
   if (lists.length > 1) plan.lists = decide(lists, definitions, charge);
-  else if (lists.length === 1) plan.list = lists[0] as Kind<"array" | "set" | "tuple">;
+  else if (lists.length === 1) plan.list = lists[0] as TypeOf<"array" | "set" | "tuple">;
   if (maps.length > 1) {
     const objects = maps.filter((member) => member.kind === "object");
     const tagged = objects.length === maps.length ? discriminate(objects, definitions, charge) : undefined;
     if (tagged !== undefined) plan.objects = tagged;
     else plan.maps = decide(maps, definitions, charge);
-  } else if (maps.length === 1) plan.map = maps[0] as Kind<"map" | "object">;
+  } else if (maps.length === 1) plan.map = maps[0] as TypeOf<"map" | "object">;
   return plan;
 }
 
@@ -180,7 +179,7 @@ function addMember(plan: UnionPlan, lists: Alternative[], maps: Alternative[], m
  * Returns a type that covers a scalar category's members: the member itself if it is the only one, otherwise a type
  * without constraints.
  */
-function covering<Category extends ScalarCategory, Member extends Kind<ScalarKind>>(
+function covering<Category extends ScalarCategory, Member extends TypeOf<ScalarKind>>(
   plan: UnionPlan,
   category: Category,
   before: Member | undefined,
@@ -196,7 +195,7 @@ function covering<Category extends ScalarCategory, Member extends Kind<ScalarKin
  * Ranks a number type by how lossy it is, so that more exact types are tried first. Integers have no -0, and single
  * precision rounds.
  */
-function roughness(type: Kind<ScalarKind>): number {
+function roughness(type: TypeOf<ScalarKind>): number {
   return type.kind === "integer" ? 1 : type.kind === "number" && type.format === "f32" ? 2 : 0;
 }
 
