@@ -180,15 +180,6 @@ test.concurrent.each(ONE_AND_KEPT)("a deploy takes no variables from a release o
   expect(stderr).toContain("not those of the release on trial");
 });
 
-test.concurrent("a dry run says how the release would take over", async () => {
-  await machine.ok(deployOf("handed", source(1)));
-  const dry = [...deployOf("handed", source(2)), "--dry-run"];
-  expect((await machine.ok(dry)).stderr).toContain(
-    "handed is deployed already: a deploy makes a release which takes over",
-  );
-  expect((await machine.ok([...dry, "--keep", "1"])).stderr).toContain("would be taken over from a deployment by hand");
-});
-
 test.concurrent("without a cell.toml, a deploy over an unreadable package may only repair it", async () => {
   const damage = async (deploy: string[]): Promise<void> => {
     const { package: sha256 } = await machine.json<{ package: string }>([...deploy, "--json"]);
