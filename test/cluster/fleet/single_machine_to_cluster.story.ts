@@ -33,7 +33,7 @@ test("a first release that fails leaves the deployment by hand, and commands mea
   await ann.deploy("shop", helloSource("shop"), ["--instances", "2"]);
   const bad = ann.write("bad.ts", CRASHING_SOURCE);
   const { exit, stderr } = await ann.cell(["deploy", bad, "--name", "shop", "--keep", "1"]);
-  expect([exit, stderr]).toEqual([1, expect.stringContaining("it goes on as a node's own service on ann")]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("its earlier deployment stays on ann")]);
   expect((await ann.status()).services.find(({ name }) => name === "shop")!.replicas).toBe(2);
   await ann.ok(["rm", "shop"]);
   expect((await ann.status()).services.map(({ name }) => name)).toEqual(["hello"]);
