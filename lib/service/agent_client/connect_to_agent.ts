@@ -68,9 +68,8 @@ export interface AgentClient extends AgentMethods, AsyncDisposable {
 export async function connectToAgent(options: ConnectToAgentOptions = {}): Promise<AgentClient> {
   const { node, timeoutMs, acceptsAnyVersion = false } = options;
   const open = async (signatures: Signatures): Promise<AgentConnection> => {
-    const ofOwn = node === undefined ? signatures : "compiled";
-    const own = await (remoteNode()?.connectAgent(ofOwn) ?? connectAgent(undefined, ofOwn));
-    if (ofOwn === "compiled" && !acceptsAnyVersion) await checkVersion(own, timeoutMs);
+    const own = await (remoteNode()?.connectAgent(signatures) ?? connectAgent(undefined, signatures));
+    if (signatures === "compiled" && !acceptsAnyVersion) await checkVersion(own, timeoutMs);
     return node === undefined ? own : await connectRemoteAgent(own, node, signatures, timeoutMs);
   };
   return clientOf(withOlderSignatures(await open("compiled"), open), timeoutMs);
