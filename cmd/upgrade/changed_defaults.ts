@@ -2,6 +2,7 @@
 import { nameList } from "../../lib/base/mod.ts";
 import { type AgentClient, answeringMembers, askNodes, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { ROLES } from "../roles.ts";
+import { checkAdoption } from "./adoption.ts";
 import { STATUS_MS_MAX } from "./through_agent.ts";
 
 /** The first version that has all of `CHANGES`. */
@@ -62,7 +63,7 @@ const CHANGES: readonly Change[] = [{
     `${handlers}: dead letters stay until you retry or drop them, and fail cell health --all. See cell events dead`,
 }];
 
-/** Returns a line for each change that concerns a node of an earlier version; none if the cluster has no such node. */
+/** Returns a line for each change that concerns a node of an earlier version, if any. Throws like `checkAdoption`. */
 export async function changedDefaults(): Promise<string[]> {
   await using own = await connectToAgent({ timeoutMs: STATUS_MS_MAX });
   const earlier = answeringMembers(await own.members()).filter(({ version }) =>
@@ -81,6 +82,7 @@ export async function changedDefaults(): Promise<string[]> {
     error ? [`${member.name} was not checked: ${error.message}`] : []
   );
   return [
+    ...await checkAdoption(earlier),
     ...lines,
     ...unknown,
     "scripts: a deploy that removes a protection needs --yes, --env keeps the other variables, and more failures " +

@@ -1,4 +1,4 @@
-import { CellError, counted } from "../../lib/base/mod.ts";
+import { CellError, counted, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { olderNodesText } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -12,6 +12,7 @@ import { confirm } from "../terminal/confirm.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
+import { untilAdopted } from "./adoption.ts";
 import { changedDefaults } from "./changed_defaults.ts";
 import { type Target, upgradeOverSsh } from "./over_ssh.ts";
 import { STATUS_MS_MAX } from "./through_agent.ts";
@@ -46,9 +47,11 @@ export function command(program: Program): AnyCommand {
       if (json) await printJson(results);
       else await printLines(results.map(lineOf));
       const skipped = results.filter(({ result }) => result === "skipped").length;
-      if (skipped === 0) return;
-      say(`${counted(skipped, "node")} skipped: run cell upgrade again to finish`);
-      process.exitCode = EXIT.failed;
+      // A skipped node of 0.4.0 holds the adoption back, so a long wait would be in vain.
+      const failures = await untilAdopted(skipped > 0 ? 5 * SECOND : MINUTE);
+      if (skipped > 0) failures.push(`${counted(skipped, "node")} skipped: run cell upgrade again to finish`);
+      for (const line of failures) say(onOneLine(line));
+      if (failures.length > 0) process.exitCode = EXIT.failed;
     });
 }
 

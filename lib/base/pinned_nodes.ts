@@ -6,6 +6,9 @@
 /** The built-in label with a node's id. */
 export const ID_LABEL = "_id";
 
+/** The label of a node whose upgrade may still be rolled back. */
+export const UPGRADING_LABEL = "_upgrading";
+
 /** The maximum number of nodes of a pinned service. Their conditions have to fit into the service's record. */
 export const PINNED_NODES_MAX = 10;
 

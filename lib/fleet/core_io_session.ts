@@ -28,7 +28,7 @@ export const TICK_RETRY_MS: number = 100 * MS;
 
 /** The inputs of a `FleetSession`. */
 export interface SessionOptions
-  extends Pick<FleetCoreOptions, "host" | "leases" | "heldBack" | "isPublic" | "onRecord"> {
+  extends Pick<FleetCoreOptions, "host" | "leases" | "heldBack" | "isPublic" | "isUpgrading" | "onRecord"> {
   readonly path: string;
   readonly identity: StoredIdentity;
   /** This node's name. */

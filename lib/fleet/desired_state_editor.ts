@@ -19,6 +19,7 @@ import {
   isDeployedByHand,
   isPinned,
   isPinnedTo,
+  isStoppedOn,
   nodesWithWantedData,
   OBSERVE_MS_DEFAULT,
   pinnedShares,
@@ -386,24 +387,26 @@ export class DesiredStateEditor {
   }
 
   /**
-   * Pins a service to `nodes`, which run it already as their own. `describe` is called if the cluster does not have the
-   * service yet. Throws FAILED_PRECONDITION if it does not fit into the records.
+   * Pins a service to `nodes`, which run it already as their own. `describe` gives its releases if the cluster has none,
+   * or if they `areNewer`. Throws FAILED_PRECONDITION if it does not fit into the records.
    */
-  adopt(service: string, nodes: readonly PinnedNode[], describe: () => Promise<Adoption>): Promise<void> {
+  adopt(
+    service: string,
+    nodes: readonly PinnedNode[],
+    describe: () => Promise<Adoption>,
+    areNewer: boolean,
+  ): Promise<void> {
     return this.#serialized(service, async (session) => {
       const { changes, core } = session;
       const plan = changes.current(service);
-      if (plan?.releases.length) {
-        if (!isPinned(plan.size) || plan.trial !== undefined) throw changedMeanwhile(service);
-        const before = pinnedShares(plan.size, core).map((one) => ({
-          ...one,
-          isStopped: one.isStopped || plan.size.isStopped,
-        }));
-        const all = [...before.filter(({ node }) => !nodes.some((one) => one.node === node)), ...nodes];
-        return await session.commit(
-          service,
-          changes.resize(service, changedSizing(plan.size, pinnedTo(plan.size, all))),
-        );
+      const size = plan?.releases.length ? plan.size : undefined;
+      if (size && (!isPinned(size) || plan!.trial !== undefined)) throw changedMeanwhile(service);
+      const others = (size ? pinnedShares(size, core) : []).filter(({ node }) =>
+        !nodes.some((one) => one.node === node)
+      );
+      const all = [...others.map((one) => ({ ...one, isStopped: isStoppedOn(size!, one.node) })), ...nodes];
+      if (size && !areNewer) {
+        return await session.commit(service, changes.resize(service, changedSizing(size, pinnedTo(size, all))));
       }
       const { releases, beside, sizing } = await describe();
       const [newest, ...older] = releases;
@@ -411,10 +414,10 @@ export class DesiredStateEditor {
       const olds = older.filter(({ number }) => beside.includes(number));
       const where = await conditionsBeside(service, await deploys.conditionsOf({ ...newest!, service }), olds, deploys);
       // Each node had the bounds for itself.
-      const forAll = (count: number | undefined) => count && Math.min(count * nodes.length, REPLICAS_MAX);
+      const forAll = (count: number | undefined) => count && Math.min(count * all.length, REPLICAS_MAX);
       const bounds = { minReplicas: forAll(sizing.minReplicas), maxReplicas: forAll(sizing.maxReplicas) };
-      const adopted = changedSizing(DEFAULT_SIZING, { ...sizing, ...bounds, ...pinnedTo({ where }, nodes) });
-      this.#assertStill(session, service, undefined);
+      const adopted = changedSizing(DEFAULT_SIZING, { ...sizing, ...bounds, ...pinnedTo({ where }, all) });
+      this.#assertStill(session, service, plan?.releases[0]);
       await session.commit(service, changes.adopt(service, adopted, releases, beside));
     });
   }

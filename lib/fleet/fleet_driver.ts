@@ -49,6 +49,8 @@ export interface FleetOptions {
   sealKey(): Uint8Array;
   /** See `FleetCoreOptions.isPublic`. */
   isPublic(): boolean;
+  /** See `FleetCoreOptions.isUpgrading`. */
+  isUpgrading(): boolean;
   log(line: string): void;
 }
 
@@ -353,7 +355,7 @@ export class FleetDriver {
   }
 
   #sessionOptions(): Omit<SessionOptions, "identity" | "link"> {
-    const { path, cluster, settings, host, leases, isPublic, log } = this.options;
+    const { path, cluster, settings, host, leases, isPublic, isUpgrading, log } = this.options;
     return {
       path,
       name: cluster.name,
@@ -362,6 +364,7 @@ export class FleetDriver {
       leases,
       heldBack: host.heldBack(),
       isPublic,
+      isUpgrading,
       onRecord: (record) => {
         if (record.body.kind === "holding") {
           for (const subscriber of this.#subscribers) subscriber.onStatus?.(serviceOf(record));

@@ -8,6 +8,7 @@
  *     events.db without delayed events         0.1.0   delayed_events.ts
  *     members.json without ports               0.1.0   member_ports.ts
  *     one link record for a data folder        0.2.0   single_link_record.ts
+ *     a node's own services                    0.4.0   agent/orchestration/adoption
  *
  * **A migration finds its work in the files**, and does nothing if there is none. Turned down: a version of the whole
  * home, which would be wrong after a restore of some of its files.
@@ -17,6 +18,10 @@
  *
  * **A failed upgrade is rolled back**, and its guard restores only `state.db`. So every other file of the last release
  * keeps its format number, and gains only what that release ignores.
+ *
+ * **The adoption needs the other nodes.** It hands the cluster the services that a node has as its own, once no node can
+ * go back to 0.4.0. One node writes the records, and then each marks its releases as the cluster's, without a restart.
+ * After a crash between the two, the next start sets the marks. `cell upgrade` first checks that nodes agree on a name.
  *
  * **To add a migration**, write a file in this folder, a call in `migrate_home.ts` and a row above. One that needs the
  * running agent or other nodes is called by the agent, and gets its row above too.

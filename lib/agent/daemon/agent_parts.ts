@@ -1,7 +1,8 @@
-import { basename } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import type { Variables } from "../../fleet/artifacts/mod.ts";
-import { bundlesFolder, type Claim, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { bundlesFolder, type Claim, home, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
 import { KEPT_FOLDER_VARIABLE } from "../../image/container/mod.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
@@ -74,7 +75,8 @@ export class AgentParts {
     const node = new AgentService(local, agent);
     const cluster = this.cluster = this.#createCluster();
     const { fleet, leases } = this.kept = new FleetWiring({
-      isUpgrading: async () => (await import("../upgrade/mod.ts")).isUpgrading(),
+      isUpgrading: async () =>
+        existsSync(join(home(), "upgrade/lock")) && (await import("../upgrade/mod.ts")).isUpgrading(),
       local,
       node,
       images,

@@ -105,7 +105,8 @@ export class FleetWiring {
     const sealKey = (): Uint8Array => artifacts.key.publicKey;
     const isPublic = (): boolean => hasPublicGateway(local, settings);
     const path = recordsFile();
-    const fleet = new FleetDriver({ path, cluster, settings, host, artifacts, leases, sealKey, isPublic, log });
+    const states = { isPublic, isUpgrading: (): boolean => this.adopter.isUpgrading };
+    const fleet = new FleetDriver({ path, cluster, settings, host, artifacts, leases, sealKey, ...states, log });
     this.fleet = this.#driver = fleet;
 
     this.#standIns = new StandInSockets(local, (name, species) => this.#species.wakeHere(name, species), log);
@@ -114,7 +115,7 @@ export class FleetWiring {
     this.images = new KeptImages(fleet, artifacts, options.images);
     this.sites = new SitesService(local, fleet, cluster, log);
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
-    this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts }, options.isUpgrading);
+    this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
     this.scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
     this.failover = new FailoverWait({
       fleet,
@@ -156,6 +157,7 @@ export class FleetWiring {
         this.#standIns.review(name);
         this.#monitor.review(name);
       },
+      onNewerHere: (name) => this.adopter.preferOwn(name),
       onFiles: (name) => this.fleet.requestReconcile(name),
       log,
     });
@@ -290,6 +292,7 @@ export class FleetWiring {
       }
     }
     const isUnread = this.fleet.releaseArtifacts() === undefined;
+    await this.adopter.followUpgrade(this.options.isUpgrading);
     await this.#driver.begin();
     this.adopter.review();
     if (isUnread && !this.options.local.isEnding) this.options.local.prune();

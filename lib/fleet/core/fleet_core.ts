@@ -1,4 +1,4 @@
-import { hasPathChanged, type Labels, MINUTE, programsIn, SECOND } from "../../base/mod.ts";
+import { hasPathChanged, type Labels, MINUTE, programsIn, SECOND, UPGRADING_LABEL } from "../../base/mod.ts";
 import type { FleetState } from "./fleet_state.ts";
 import { RecordEndorser } from "./record_endorser.ts";
 import { DataReturn, type DataReturnOptions } from "./data_return.ts";
@@ -62,6 +62,8 @@ export interface FleetCoreOptions
   machineLabels(programs: readonly string[]): Labels;
   /** Whether this node has a public gateway. Call `requestReconcile` when this may have changed. */
   isPublic(): boolean;
+  /** Whether `cell upgrade` may still put this node back. Call `requestReconcile` when that ends. @default never */
+  readonly isUpgrading?: (() => boolean) | undefined;
   /** Whether only bundles reach a node. @default no node */
   readonly hasBundles?: (node: string) => boolean;
   /** See `Membership.healthScore`. */
@@ -98,7 +100,7 @@ export class FleetCore implements FleetState {
   #members: readonly FleetMember[] = [];
   #membership: ReadonlyMap<string, MemberNode> | undefined;
   #isAllDue = true;
-  #isPublic = false;
+  #publishedStates: Labels = {};
   #reconcilersAtMs = Infinity;
   #sweepAtMs: number;
   #programsAtMs = Infinity;
@@ -261,8 +263,8 @@ export class FleetCore implements FleetState {
     // A change of the members ends all pauses, so that none delays a fail-over.
     for (const service of this.#pauses.take(this.#isAllDue ? Infinity : nowMs)) this.#due.add(service);
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
-    if (this.#isPublic !== this.options.isPublic()) {
-      this.#isPublic = !this.#isPublic;
+    if (!Bun.deepEquals(this.#publishedStates, this.#states())) {
+      this.#publishedStates = this.#states();
       this.#isAllDue = true;
     }
     // Other nodes may have brought back an outdated spec of this node.
@@ -371,12 +373,17 @@ export class FleetCore implements FleetState {
     const programs = [...new Set(this.names().flatMap((service) => this.#programsOf(service)))].sort();
     this.#programsAtMs = programs.length === 0 ? Infinity : this.options.steadyMs() + PROGRAMS_POLL_MS;
     let body: NodeSpec = { ...spec, kind: "node", isDrained };
-    const labels = { ...this.options.isPublic() && { [PUBLIC_LABEL]: "1" }, ...this.options.machineLabels(programs) };
+    const labels = { ...this.#states(), ...this.options.machineLabels(programs) };
     for (const [key, value] of Object.entries(labels)) {
       const longer = { ...body, labels: { [key]: value, ...body.labels } };
       if (fitsIntoRecord(longer)) body = longer;
     }
     this.#writeOwnRecord("", body, REFRESH_MS);
+  }
+
+  #states(): Labels {
+    const { isPublic, isUpgrading } = this.options;
+    return { ...isPublic() && { [PUBLIC_LABEL]: "1" }, ...isUpgrading?.() && { [UPGRADING_LABEL]: "1" } };
   }
 
   #programsOf(service: string): string[] {

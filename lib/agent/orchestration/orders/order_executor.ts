@@ -24,6 +24,7 @@ import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpec
 import { ServiceFiles } from "./service_files.ts";
 import type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "../../../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../../services/mod.ts";
+import { isAdoptable } from "../adoption/local_deployment.ts";
 import { RecentFailures } from "./recent_failures.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../../deployed/mod.ts";
 import { adoptReleases, beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
@@ -55,6 +56,8 @@ export interface OrderExecutorOptions {
   outdatedSecrets(service: string, release: Release): Promise<string[]>;
   /** Called when a service has got its first data file, or lost its last one. */
   onFiles(service: string): void;
+  /** Called when this node has a newer release of its own than the order of a pinned service. */
+  onNewerHere(service: string): void;
   /** Called after the supervisor has reloaded a service's releases. */
   onReloaded(service: string): void;
   log(line: string): void;
@@ -314,19 +317,27 @@ export class OrderExecutor implements SupervisorPort {
     });
   }
 
-  /** Marks the node's own releases as those of a pinned service's order, if they are the same. Returns whether it has. */
-  #adopt(service: string, { release, where }: Order, olds: readonly ReleaseCode[]): boolean {
-    const { local, openSettings } = this.options;
+  /**
+   * Marks the node's own releases as those of a pinned service's order, if they are the same. Returns whether it has.
+   * Throws if they are newer, as after a deploy while the node had left its cluster, which the order would undo.
+   */
+  #adopt(service: string, { release, where, beside }: Order, olds: readonly ReleaseCode[]): boolean {
+    const { local, openSettings, onNewerHere } = this.options;
     const stored = this.#stored(service);
     if (stored === undefined || hasKeptActive(stored) || !where.some(isPin)) return false;
-    const { env, marks } = stored.releases.at(-1)!;
+    const { env, marks, createdAt } = stored.releases.at(-1)!;
     const own = { ...env, ...openSettings(service, marks.sealed) };
-    if (!Bun.deepEquals(own, openSettings(service, release.settings))) return false;
+    const isSame = Bun.deepEquals(own, openSettings(service, release.settings));
     const { number, id, package: sha256, species, settings: sealed } = release;
     const newest = { package: sha256, species, env, marks: { kept: { number, id }, sealed } };
-    if (!adoptReleases(local.store, stored, [...olds, newest])) return false;
-    this.#reload(service);
-    return true;
+    if (isSame && adoptReleases(local.store, stored, [...olds, newest])) {
+      this.#reload(service);
+      return true;
+    }
+    if (marks.kept !== undefined || !isAdoptable(stored) || createdAt.getTime() <= release.createdAtMs) return false;
+    // An old species that cannot be fetched yet is no difference.
+    if (olds.length === beside.length) onNewerHere(service);
+    throw new CellError("UNAVAILABLE", "this node has a newer release of its own, which the cluster adopts");
   }
 
   /**

@@ -31,13 +31,13 @@ async function takeoverChanges(current: string, next: () => string): Promise<Dep
   const answer = ({ takeoverSettings }: { takeoverSettings: Serve }) =>
     served.resolve(takeoverSettings({ node: nodes[0]!.id }, "a"));
   const stored = { releases: [{ ...RELEASE, package: current, role: "active" }] };
-  new TakeoverSettings(nodeWith(stored), { answer } as never, parts, () => Promise.resolve(false));
+  new TakeoverSettings(nodeWith(stored), { answer } as never, parts);
   await served.promise;
   rmSync(packagePath(current), { recursive: true, force: true });
 
   const remoteNodes = { agentOf: () => ({ takeoverSettings: () => served.promise }) };
   const cluster = { answer() {}, networkFor: () => ({ remoteNodes }) } as never;
-  const takeover = new TakeoverSettings(nodeWith(undefined), cluster, parts, () => Promise.resolve(false));
+  const takeover = new TakeoverSettings(nodeWith(undefined), cluster, parts);
   const editor = {
     check: () => Promise.resolve({ size: undefined, sizing: DEFAULT_SIZING, variables: { warnings: [] } }),
   };

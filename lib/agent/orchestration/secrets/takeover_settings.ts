@@ -49,7 +49,6 @@ export class TakeoverSettings {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly parts: { readonly fleet: Fleet; readonly artifacts: SealedArtifacts },
-    private readonly isUpgrading: () => Promise<boolean>,
   ) {
     cluster.answer({ takeoverSettings: (caller, service) => this.#serve(service, caller.node) });
   }
@@ -132,7 +131,7 @@ export class TakeoverSettings {
   }
 
   /** Returns the settings of a service that this node has as its own, or that is pinned to it. */
-  async settingsOf(service: string): Promise<HandedSettings | undefined> {
+  settingsOf(service: string): HandedSettings | undefined {
     const stored = this.local.store.service(service);
     if (stored === undefined) return undefined;
     const isOwn = !hasKeptActive(stored);
@@ -143,8 +142,7 @@ export class TakeoverSettings {
     if (release === undefined) return undefined;
     const { sealed, origin, predatesSandbox, beforeRelease } = release.marks;
     const opened = sealed === undefined ? undefined : this.parts.artifacts.manager.settings.openApart(service, sealed);
-    // An upgrade that fails goes back to a version that knows no pinned service.
-    const isReady = isOwn && releases.length === stored.releases.length && !beforeRelease && !await this.isUpgrading();
+    const isReady = isOwn && releases.length === stored.releases.length && !beforeRelease;
     return {
       package: release.package,
       packages: releases.map((one) => one.package),
@@ -157,7 +155,7 @@ export class TakeoverSettings {
   }
 
   async #serve(service: string, caller: string): Promise<Uint8Array> {
-    const handed = await this.settingsOf(service);
+    const handed = this.settingsOf(service);
     if (handed === undefined) return new Uint8Array();
     const reader = this.parts.fleet.nodes().find(({ id }) => id === caller);
     if (reader?.spec === undefined) {
