@@ -29,8 +29,8 @@ grep -q "^warn: the disk of $CELL_HOME is full" err || fail "health does not say
 rm "$CELL_HOME/ballast" "$CELL_HOME/ballast2"
 cell deploy other.ts >/dev/null 2>err || fail "a deploy after there was room again"
 [ "$(cell call other answer 2>err)" = 43 ] || fail "a call of the new service"
-cell scale steady 2 >/dev/null 2>err || fail "scaling after there was room again"
 for pid in $(echo "$before" | tr -dc '0-9\\n'); do kill -0 "$pid" || fail "process $pid is gone"; done
+cell scale steady 2 >/dev/null 2>err || fail "scaling after there was room again"
 echo "kept"
 cell down >/dev/null 2>err || fail down
 dd if=/dev/zero of="$CELL_HOME/ballast" bs=4k >/dev/null 2>&1
