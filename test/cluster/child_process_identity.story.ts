@@ -56,8 +56,8 @@ test.skipIf(process.platform !== "linux")(
     await one.ok(["deploy", one.write("vault/vault.ts", VAULT)]);
     // Only without a sandbox does a daemon outlive its service.
     two.write("cell.toml", '[cell.capsid]\nsandbox = "off"\n');
+    for (const node of [one, two]) await node.deploy("clerk", CLERK, ["--on", node.name]);
     await Promise.all([one, two].map(async (node) => {
-      await node.deploy("clerk", CLERK);
       for (const lines of [AS_IT_IS, WITHOUT_ENVIRONMENT]) {
         expect(await node.call<string>("clerk", "run", lines)).toBe('"clerk"\n');
       }
@@ -66,7 +66,7 @@ test.skipIf(process.platform !== "linux")(
       await first.start();
       await second.start();
       expect(await first.call()).toBe('"clerk"\n');
-      await node.ok(["stop", "clerk"]);
+      await node.ok(["stop", "clerk", "--on", node.name]);
       if (node === two) expect(await second.call()).toBe('"clerk"\n');
       expect((await node.cell(["call", "vault", "open"])).stderr).toContain("commands at a shell and scripts (cell)");
     }));

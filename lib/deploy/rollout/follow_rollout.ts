@@ -145,11 +145,11 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
   const { name, undone } = kept;
   if (undone?.release === release) {
     const log = `\nIts log: cell logs ${undone.node}/${name}`;
+    const outcome = isOnOneNode(kept)
+      ? `is rolled back; ${kept.up > 0 ? `release ${kept.release} goes on` : survivorText(kept)}`
+      : `was undone on all nodes; ${survivorText(kept)}.${resizedText(before, kept)}`;
     throw new RolloutError(
-      `${name}: release ${release} was undone${isOwn(kept) ? "" : " on all nodes"}; ${survivorText(kept)}.${
-        resizedText(before, kept)
-      }\n` +
-        `It failed on ${undone.node}: ${undone.reason}${log}`,
+      `${name}: release ${release} ${outcome}\nIt failed on ${undone.node}: ${undone.reason}${log}`,
     );
   }
   if (kept.releases[0]?.id === id) return;
@@ -176,6 +176,7 @@ function assertComplete(kept: KeptService): void {
   const failed = nodesIn(kept, "failed");
   const nodes = nameList((failed.length > 0 ? failed : behind).map(({ node }) => node));
   const how = failed.length > 0 ? `it fails on ${nodes}` : `it skipped ${nodes}`;
+  const there = isOwn(kept) ? ` --on ${nodes}` : "";
   const lines = behind.length === 0 ? problems : behind.map(nodeReasonText);
   throw new RolloutError(
     [
@@ -183,11 +184,15 @@ function assertComplete(kept: KeptService): void {
         behind.length === 0 ? "" : `, but ${how}`
       }`,
       ...lines.map((line) => `  ${line}`),
-      isOwn(kept)
-        ? `${name} stays deployed: deploy it again when that is fixed, or forget it with cell rm ${name} --on ${nodes}`
+      isOnOneNode(kept) && failed.length > 0
+        ? `${name} stays deployed: deploy it again when that is fixed, or forget it with cell rm ${name}${there}`
         : "The cluster goes on trying; cell status --all shows how far it is.",
     ].join("\n"),
   );
+}
+
+function isOnOneNode({ isPinned, holders }: KeptService): boolean {
+  return isPinned === true && holders.length === 1;
 }
 
 /** Whether no node on this side of the bundles runs the service, so that nothing here can tell how a change went. */

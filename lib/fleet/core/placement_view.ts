@@ -1,5 +1,5 @@
 import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
-import { type MemberNode, obeysAll, unfitness } from "./fleet_membership.ts";
+import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
 import { type FutileFailover, futileFailover } from "./futile_failover.ts";
 import { preferredOwnerOf } from "./preferred_owner.ts";
@@ -66,11 +66,16 @@ export class PlacementView {
     return copyNodesOf(plan, core.self, count, current, { ...context, staysUp });
   }
 
-  /** Whether a service's records are its managers', and do not concern another service than this node has by that name. */
+  /**
+   * Whether a service's records concern this node. Those of a service that is pinned to other nodes do not if this node
+   * has its own service by that name, or does not manage those nodes and so can only have its own.
+   */
   #counts({ service, size, authors }: DesiredState): boolean {
-    const { self, records } = this.core;
-    const isOther = isPinned(size) && !isPinnedTo(size, self.id) &&
-      records.table.get("holding", service, self.id)?.body.isByHand === true;
-    return !isOther && obeysAll(self, authors);
+    const { self, records, membership } = this.core;
+    if (!obeysAll(self, authors)) return false;
+    if (!isPinned(size) || isPinnedTo(size, self.id)) return true;
+    const hasOwn = records.table.get("holding", service, self.id)?.body.isByHand === true;
+    return !hasOwn &&
+      size.pinned.every(({ node }) => !membership.get(node)?.spec || obeys(membership.get(node)!, self));
   }
 }

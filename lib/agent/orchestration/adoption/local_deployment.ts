@@ -2,14 +2,17 @@
 import type { Adoption } from "../../../fleet/mod.ts";
 import { roleOf } from "../../../package/mod.ts";
 import { encodeRules } from "../../../service/scaling_rules/mod.ts";
-import type { StoredService } from "../../../state/mod.ts";
+import { neededReleases, type StoredService } from "../../../state/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../../deployed/mod.ts";
 import { historyOf, type LocalServices } from "../../services/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 
-/** Whether a service belongs to the cluster. Roles do not, nor do packages that an author has signed: each node trusts its own. */
-export function isAdoptable({ releases }: StoredService): boolean {
-  return releases.every(({ package: sha256, marks }) => marks.origin === undefined && roleOf(sha256) === undefined);
+/**
+ * Whether a service belongs to the cluster. A role does not, nor does a service that runs or can go back to a package
+ * from the registry, because each node trusts its own authors.
+ */
+export function isAdoptable(stored: StoredService): boolean {
+  return neededReleases(stored).every((one) => one.marks.origin === undefined && roleOf(one.package) === undefined);
 }
 
 /** Returns a service's releases and settings, and seals the variables of each release. */
@@ -22,7 +25,7 @@ export async function adoptionOf(
   const releases: Adoption["releases"][number][] = [];
   // A rollback keeps the secrets, so all releases have those of the newest.
   let settings = stored.releases.at(-1)!.marks.sealed;
-  for (const release of historyOf(stored).filter(({ marks }) => marks.origin === undefined)) {
+  for (const release of historyOf(stored)) {
     const env = await sealed.variablesOf(service, release);
     const before = { service, package: release.package, settings };
     settings = await manager.settings.seal({ service, before, env, readers: [self] });
