@@ -146,7 +146,7 @@ export class GossipNode {
   }
 
   /** A read-only view of the service instances on all live nodes. */
-  get catalog(): Pick<Catalog, "services" | "servicesOf" | "entries" | "entriesOfSpecies" | "all"> {
+  get catalog(): Pick<Catalog, "services" | "servicesOf" | "entries" | "all"> {
     return this.#state.catalog;
   }
 

@@ -432,9 +432,8 @@ export class GossipState implements ExchangeState {
       case "suspected":
         return this.routes.unanswered(id, this.options.clocks.steadyMs());
       case "failed":
-        return this.catalog.nodeFailed(id, wallMs);
       case "left":
-        return this.catalog.nodeLeft(id, wallMs);
+        return this.catalog.nodeFailed(id, wallMs);
       case "removed":
         return this.#forget(id, wallMs);
     }

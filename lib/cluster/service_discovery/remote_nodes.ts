@@ -73,9 +73,9 @@ export class RemoteNodes {
 
   /** Returns the ids of the other nodes that have instances of a species. */
   sourcesOf(species: string): string[] {
-    const sources = new Set(this.gossip().catalog.entriesOfSpecies(species).map(({ node }) => node));
-    sources.delete(this.gossip().id);
-    return [...sources];
+    const { catalog, id } = this.gossip();
+    const others = catalog.all().filter((entry) => entry.species === species && entry.node !== id);
+    return [...new Set(others.map(({ node }) => node))];
   }
 
   /** Returns the ids of the other nodes that are alive. */

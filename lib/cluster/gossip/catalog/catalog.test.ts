@@ -35,19 +35,18 @@ test("the same is published once, a change again, a removal ends it", () => {
   b.receive(a.remove("hello", "hello@1", START_MS)[0]!.payload, START_MS);
   expect([a.all(), b.all(), b.services()]).toEqual([[], [], []]);
   expect(a.remove("hello", "hello@1", START_MS)).toEqual([]);
-  expect(a.stats).toMatchObject({ own: 0, entries: 0, tombstones: 1 });
+  expect(a.stats).toMatchObject({ entries: 0, tombstones: 1 });
 });
 
-test("entries are found by service and by species, and a new species replaces the old one", () => {
+test("entries are found by service, and a new species replaces the old one", () => {
   const { a } = pair();
   a.put(entryOf("hello@1"), START_MS);
   a.put(entryOf("hello@2", { species: "00000000000000bb" }), START_MS);
   a.put(entryOf("shop"), START_MS);
   expect(a.services()).toEqual(["hello", "shop"]);
   expect(a.entries("hello").map(({ instance }) => instance)).toEqual(["hello@1", "hello@2"]);
-  expect(a.entriesOfSpecies("a7474d0577529b8c").map(({ instance }) => instance)).toEqual(["hello@1", "shop"]);
   a.put(entryOf("hello@1", { species: "00000000000000bb" }), START_MS);
-  expect(a.entriesOfSpecies("00000000000000bb").map(({ instance }) => instance)).toEqual(["hello@2", "hello@1"]);
+  expect(a.entries("hello").map(({ species }) => species)).toEqual(["00000000000000bb", "00000000000000bb"]);
   expect(a.entries("nobody")).toEqual([]);
 });
 
@@ -62,18 +61,16 @@ test("what a node has is named once, whether it is seen or not", () => {
   expect([...b.servicesOf(nodeId(2))]).toEqual([]);
 });
 
-test("a node that is no member is not seen until it is, and hidden when it fails, leaves or is removed", () => {
+test("a node that is no member is not seen until it is, and hidden when it fails or is removed", () => {
   const b = catalogOf(2);
   b.receive(recordOf(1, START_MS, "hello", {}).bytes, START_MS);
   expect(b.all()).toEqual([]);
   b.nodeJoined(nodeId(1), START_MS);
   expect(b.all().length).toBe(1);
-  for (const ends of ["nodeFailed", "nodeLeft"] as const) {
-    b[ends](nodeId(1), START_MS);
-    expect([b.all(), b.entriesOfSpecies("a7474d0577529b8c"), b.services()]).toEqual([[], [], []]);
-    b.nodeJoined(nodeId(1), START_MS);
-    expect(b.all().length, "back without being sent again").toBe(1);
-  }
+  b.nodeFailed(nodeId(1), START_MS);
+  expect([b.all(), b.services()]).toEqual([[], []]);
+  b.nodeJoined(nodeId(1), START_MS);
+  expect(b.all().length, "back without being sent again").toBe(1);
   b.nodeRemoved(nodeId(1), START_MS);
   b.nodeJoined(nodeId(1), START_MS);
   expect(b.all()).toEqual([]);
@@ -94,7 +91,7 @@ test("what is heard of a failed node is kept for its return, and forgotten when 
 test("this node itself is always seen, whatever is said of it", () => {
   const { a } = pair();
   a.put(entryOf("hello"), START_MS);
-  for (const says of ["nodeFailed", "nodeLeft", "nodeRemoved", "nodeJoined"] as const) a[says](nodeId(1), START_MS);
+  for (const says of ["nodeFailed", "nodeRemoved", "nodeJoined"] as const) a[says](nodeId(1), START_MS);
   a.tick(START_MS + 100 * HOUR_MS);
   expect(a.all().length).toBe(1);
 });
@@ -130,7 +127,6 @@ test("an owner that restarts takes back what others still hold of it, and keeps 
   expect(items.map(({ key }) => key.slice(33)).sort()).toEqual(["old/old@1", "old/old@2"]);
   for (const { payload } of items) b.receive(payload, later);
   expect(b.all().map(({ instance }) => instance)).toEqual(["kept"]);
-  expect(again.stats).toMatchObject({ corrections: 2, own: 1 });
 });
 
 test("an owner whose clock was set back puts its versions above those that others hold", () => {
@@ -168,7 +164,7 @@ test("tombstones end with their time, and one that comes later still ends its en
   const { payload } = a.remove("hello", "hello", START_MS)[0]!;
   const later = START_MS + TOMBSTONE_MS + 60_000;
   expect(b.receive(payload, later).length).toBe(1);
-  expect(b.stats).toMatchObject({ visible: 0, entries: 0, tombstones: 0 });
+  expect(b.stats).toMatchObject({ entries: 0, tombstones: 0 });
   expect(b.receive(payload, later), "and is news once").toEqual([]);
 });
 
@@ -179,7 +175,6 @@ test("of two statements with one version everybody keeps the same, and says who 
     const catalog = catalogOf(2);
     catalog.nodeJoined(nodeId(1), START_MS);
     for (const { bytes } of records) catalog.receive(bytes, START_MS);
-    expect(catalog.stats.equivocations).toBe(1);
     expect(catalog.takeReports()).toMatchObject([{ node: nodeId(1), reason: "equivocation" }]);
     expect(catalog.takeReports()).toEqual([]);
     return catalog.entries("hello")[0]?.load;

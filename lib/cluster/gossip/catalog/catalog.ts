@@ -39,12 +39,6 @@ export interface CatalogSetup {
  * or a healed partition.
  */
 export const MERGE_REBROADCASTS_MAX = 16;
-/**
- * The catalog's memory overhead per node and per record, beyond the encoded bytes. Measured by `testing/benchmark.ts`
- * and rounded up.
- */
-const OWNER_BYTES = 1_000;
-const RECORD_BYTES = 1_000;
 
 /**
  * The replicated list of service instances on all nodes. It signs and publishes this node's entries, and merges the
@@ -140,16 +134,11 @@ export class Catalog {
     this.#told([]);
   }
 
-  /** Hides a failed node's entries at once. They are deleted after `OWNER_GONE_MS`. */
+  /** Hides at once the entries of a node that failed or left. They are deleted after `OWNER_GONE_MS`. */
   nodeFailed(node: NodeId, nowMs: number): void {
     const owner = this.#state.store.owners.get(node);
     if (owner !== undefined) this.#state.hide(owner, nowMs);
     this.#told([]);
-  }
-
-  /** Treats a node that has left like a failed node, since it may come back unchanged. */
-  nodeLeft(node: NodeId, nowMs: number): void {
-    this.nodeFailed(node, nowMs);
   }
 
   /** Deletes the entries of a permanently removed node. `verify` must reject that node from now on. */
@@ -191,11 +180,6 @@ export class Catalog {
     return new Set([...records].flatMap(({ entry }) => entry?.service ?? []));
   }
 
-  /** The visible entries whose schema has this fingerprint, in no order. */
-  entriesOfSpecies(species: string): CatalogEntry[] {
-    return this.#state.view.entriesOfSpecies(species);
-  }
-
   /** All visible entries. */
   all(): CatalogEntry[] {
     return this.#state.view.all();
@@ -207,16 +191,8 @@ export class Catalog {
   }
 
   get stats(): CatalogStats {
-    const { owners, entries, tombstones, bytes } = this.#state.store;
-    return {
-      owners: owners.size,
-      own: this.#publisher.count,
-      entries,
-      tombstones,
-      visible: this.#state.view.size,
-      bytes: owners.size * OWNER_BYTES + (entries + tombstones) * RECORD_BYTES + bytes,
-      ...this.#counters.counts,
-    };
+    const { owners, entries, tombstones } = this.#state.store;
+    return { owners: owners.size, entries, tombstones, refused: { ...this.#counters.refused } };
   }
 
   /** Calls `onChange` for the changed services, and converts `records` to broadcast items. */

@@ -32,35 +32,13 @@ export interface CatalogReport {
   readonly message: string;
 }
 
-/** A catalog's current size, and its counters since it was created. */
+/** A catalog's size, with hidden entries, and its refusals since it was created. */
 export interface CatalogStats {
   readonly owners: number;
-  /** The number of this node's own entries. */
-  readonly own: number;
-  /** The number of entries of all owners, including hidden entries. */
   readonly entries: number;
   readonly tombstones: number;
-  /** The number of entries of live nodes. */
-  readonly visible: number;
-  /** An upper estimate of the catalog's memory use. */
-  readonly bytes: number;
-  /** The number of received records that were newer than the stored record. */
-  readonly accepted: number;
-  /** The number of received records that were not newer than the stored record. */
-  readonly stale: number;
-  /** The number of this node's records that were republished because other nodes had a different version. */
-  readonly corrections: number;
-  /** The number of times that an owner signed two different records with the same version. */
-  readonly equivocations: number;
-  /** The number of tombstones evicted before they expired. */
-  readonly tombstonesForgotten: number;
   readonly refused: Readonly<Record<Refusal, number>>;
 }
-
-type Counts = Pick<
-  CatalogStats,
-  "accepted" | "stale" | "corrections" | "equivocations" | "tombstonesForgotten" | "refused"
->;
 
 /** The maximum number of unread reports. Further reports are dropped. */
 export const REPORTS_MAX = 64;
@@ -68,13 +46,8 @@ export const REPORTS_MAX = 64;
 export const REPORTED_MAX = 1_024;
 assert(REPORTED_MAX > REPORTS_MAX, "what was reported is known longer than until it is read");
 
-/** Counts incoming records, and queues one-time warnings about their owners. */
+/** Counts refused records, and queues one-time warnings about their owners. */
 export class CatalogCounters {
-  accepted = 0;
-  stale = 0;
-  corrections = 0;
-  equivocations = 0;
-  tombstonesForgotten = 0;
   readonly refused = Object.fromEntries(REFUSALS.map((reason) => [reason, 0])) as Record<Refusal, number>;
   readonly #reported = new Set<string>();
   #reports: CatalogReport[] = [];
@@ -90,11 +63,6 @@ export class CatalogCounters {
     if (this.#reported.size >= REPORTED_MAX) this.#reported.clear();
     this.#reported.add(subject);
     this.#reports.push({ node, reason, message });
-  }
-
-  get counts(): Counts {
-    const { accepted, stale, corrections, equivocations, tombstonesForgotten, refused } = this;
-    return { accepted, stale, corrections, equivocations, tombstonesForgotten, refused: { ...refused } };
   }
 
   takeReports(): CatalogReport[] {

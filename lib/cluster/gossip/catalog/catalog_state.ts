@@ -47,8 +47,7 @@ export class CatalogState {
     const { isKept, bound, dropped } = this.store.put(owner, record);
     for (const { entry } of dropped) if (entry !== undefined) this.view.remove(entry);
     if (isKept && record.entry !== undefined && owner.isAlive) this.view.add(record.entry);
-    if (bound !== undefined && kindOf(record) === "tombstones") this.counters.tombstonesForgotten++;
-    else if (bound !== undefined) this.#noteBound(owner.id, bound, isKept);
+    if (bound !== undefined && kindOf(record) === "entries") this.#noteBound(owner.id, bound, isKept);
     return isKept || dropped.length > 0;
   }
 

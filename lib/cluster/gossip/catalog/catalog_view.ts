@@ -1,20 +1,14 @@
 import type { CatalogEntry } from "./instance_entry.ts";
 
-/** An index of the visible entries by service and by species. A lookup is linear in the size of its result. */
+/** An index of the visible entries  by service. A lookup is linear in the size of its result. */
 export class CatalogView {
   readonly #services = new Map<string, Set<CatalogEntry>>();
-  readonly #species = new Map<string, Set<CatalogEntry>>();
   readonly #changed = new Set<string>();
-  /** The number of visible entries. */
-  size = 0;
 
   add(entry: CatalogEntry): void {
     const group = this.#services.get(entry.service) ?? new Set();
     if (group.has(entry)) return;
     this.#services.set(entry.service, group.add(entry));
-    const ofSpecies = this.#species.get(entry.species) ?? new Set();
-    this.#species.set(entry.species, ofSpecies.add(entry));
-    this.size++;
     this.#changed.add(entry.service);
   }
 
@@ -23,10 +17,6 @@ export class CatalogView {
     const group = this.#services.get(entry.service);
     if (group === undefined || !group.delete(entry)) return;
     if (group.size === 0) this.#services.delete(entry.service);
-    const ofSpecies = this.#species.get(entry.species)!;
-    ofSpecies.delete(entry);
-    if (ofSpecies.size === 0) this.#species.delete(entry.species);
-    this.size--;
     this.#changed.add(entry.service);
   }
 
@@ -36,10 +26,6 @@ export class CatalogView {
 
   entries(service: string): CatalogEntry[] {
     return [...this.#services.get(service) ?? []];
-  }
-
-  entriesOfSpecies(species: string): CatalogEntry[] {
-    return [...this.#species.get(species) ?? []];
   }
 
   all(): CatalogEntry[] {

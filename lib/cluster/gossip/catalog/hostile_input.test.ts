@@ -167,5 +167,4 @@ test("a member that replays old messages of everybody brings nothing back", () =
   );
   for (const bytes of [...payloads, ...removals, ...payloads, ...payloads]) catalog.receive(bytes, START_MS);
   expect(catalog.all().map(({ instance }) => instance)).toEqual(["mine"]);
-  expect(catalog.stats.stale).toBe(2 * payloads.length);
 });

@@ -14,8 +14,6 @@ export class OwnerRecords {
   readonly records = new Map<string, CatalogRecord>();
   entries = 0;
   tombstones = 0;
-  /** The total encoded size of the records. */
-  bytes = 0;
   /** The sums of the high and low halves of all record hashes. Equal sets of records give equal sums, in any order. */
   hashHigh = 0;
   hashLow = 0;
@@ -53,7 +51,6 @@ export class OwnerRecords {
 
   #count(record: CatalogRecord, sign: 1 | -1): void {
     this[kindOf(record)] += sign;
-    this.bytes += sign * record.bytes.length;
     this.hashHigh = (this.hashHigh + sign * record.hashHigh) >>> 0;
     this.hashLow = (this.hashLow + sign * record.hashLow) >>> 0;
   }

@@ -39,11 +39,6 @@ export class Publisher {
     this.#lastVersion = Math.floor(firstVersion) - 1;
   }
 
-  /** How many instances of this node are published. */
-  get count(): number {
-    return this.#throttles.size;
-  }
-
   /** The next time at which `due` returns an entry; Infinity if no update is delayed. */
   get nextAtMs(): number {
     if (this.#heldBack === 0) return Infinity;

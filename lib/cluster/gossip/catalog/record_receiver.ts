@@ -30,15 +30,14 @@ export class RecordReceiver {
     if (record === undefined) return this.refuse("malformed");
     if (record.version > nowMs + VERSION_AHEAD_MS_MAX) return this.refuse("future");
     const held = store.owners.get(record.node)?.records.get(record.key);
-    if (this.#isStale(record, held, nowMs)) return this.#skip();
+    if (this.#isStale(record, held, nowMs)) return undefined;
     if (!isSigned(record, this.verify)) return this.refuse("forged");
     if (record.node === store.own.id) return this.#correct(record, held, nowMs);
     if (held?.version === record.version) this.#noteEquivocation(record);
-    if (held !== undefined && !isAbove(record, held)) return this.#skip();
+    if (held !== undefined && !isAbove(record, held)) return undefined;
     const owner = this.state.admit(record.node, nowMs);
     if (owner === undefined || !this.state.file(owner, record)) return undefined;
     if (this.#isExpired(record, nowMs)) store.remove(owner, record);
-    this.counters.accepted++;
     return { record, isCorrection: false };
   }
 
@@ -73,20 +72,13 @@ export class RecordReceiver {
       return undefined;
     }
     if (!this.publisher.mayCorrect(nowMs)) return this.refuse("corrected_enough");
-    this.counters.corrections++;
     return { record: this.state.publish(record, held?.entry, nowMs), isCorrection: true };
   }
 
   #noteEquivocation({ node, service, instance, version }: CatalogRecord): void {
-    this.counters.equivocations++;
     const message =
       `node ${node} has signed two different statements of ${service} ${instance} with version ${version}: ` +
       "it is faulty, or somebody else has its key";
     this.counters.report(node, "equivocation", message);
-  }
-
-  #skip(): undefined {
-    this.counters.stale++;
-    return undefined;
   }
 }

@@ -21,7 +21,6 @@ export class RecordStore {
   readonly own: OwnerRecords;
   entries = 0;
   tombstones = 0;
-  bytes = 0;
 
   constructor(self: NodeId, private readonly options: CatalogOptions) {
     this.own = new OwnerRecords(self, 0);
@@ -68,7 +67,6 @@ export class RecordStore {
     this.owners.delete(owner.id);
     this.entries -= owner.entries;
     this.tombstones -= owner.tombstones;
-    this.bytes -= owner.bytes;
   }
 
   /** Returns the node that must lose a record of this kind after `owner` gained one, and the limit that requires it. */
@@ -101,11 +99,9 @@ export class RecordStore {
   #count(owner: OwnerRecords, change: () => void): void {
     this.entries -= owner.entries;
     this.tombstones -= owner.tombstones;
-    this.bytes -= owner.bytes;
     change();
     this.entries += owner.entries;
     this.tombstones += owner.tombstones;
-    this.bytes += owner.bytes;
   }
 }
 

@@ -44,8 +44,6 @@ export interface Digest {
 
 /** A parsed anti-entropy message. Its records are undecoded views of the message's bytes. */
 export interface SyncMessage {
-  /** Whether the sender truncated the message. */
-  readonly isCut: boolean;
   digest: Digest | undefined;
   /** The record versions that the sender has, by owner and then by key hash. */
   readonly outlines: Map<NodeId, Map<number, Outlined>>;
@@ -69,13 +67,7 @@ function read(reader: ByteReader): SyncMessage {
   if (!isEmpty && reader.uint8("the format") !== SYNC_FORMAT) throw new MalformedError("another format");
   const flags = isEmpty ? 0 : reader.uint8("the flags");
   if ((flags & ~CUT_BIT) !== 0) throw new MalformedError("unknown flags");
-  const message: SyncMessage = {
-    isCut: (flags & CUT_BIT) !== 0,
-    digest: undefined,
-    outlines: new Map(),
-    wants: new Map(),
-    records: [],
-  };
+  const message: SyncMessage = { digest: undefined, outlines: new Map(), wants: new Map(), records: [] };
   while (reader.left > 0) readSection(reader, message);
   return message;
 }

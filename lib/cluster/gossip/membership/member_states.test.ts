@@ -75,7 +75,7 @@ test("an accused node refutes above the accusation, and doubts its own health", 
   expect(messagesIn(harness.pass(1_000), "alive")).toContainEqual(aliveOf(0, 5));
   harness.hear(suspect(0, 4), left(0, 3));
   expect(harness.core.incarnation).toBe(5);
-  expect(harness.core.stats.refutations).toBe(2);
+  expect(harness.core.healthScore).toBe(2);
 });
 
 test("a node answers an accusation of its earlier run with its present record", () => {
@@ -216,8 +216,7 @@ test("a member that is removed is forgotten, and stays so while its record is re
   harness.hear(aliveOf(2, 5));
   harness.merge({ ...aliveOf(2, 6), state: "alive" });
   expect(harness.state(2)).toBeUndefined();
-  harness.pass(60 * SECOND);
-  expect(harness.core.stats.declared).toBeLessThan(2);
+  expect(changesIn(harness.pass(60 * SECOND))).not.toContainEqual(["failed", 2]);
 });
 
 test("a state full of forged records is looked at no further than a bound: each may cost the check of a signature", () => {

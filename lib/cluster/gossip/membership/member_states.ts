@@ -188,7 +188,6 @@ export class MemberStates {
   tick(nowMs: number): void {
     if (this.own.settleAtMs <= nowMs) this.#refuted(this.own.settle(nowMs));
     for (const { id, incarnation } of this.#suspicionTimers.over(nowMs)) {
-      this.context.stats.declared++;
       const member = this.#accusable(id, incarnation);
       if (member !== undefined) this.#declareFailed(member, nowMs);
     }
@@ -314,9 +313,7 @@ export class MemberStates {
     if (incarnation < this.context.incarnation) return this.announce();
     const result = this.own.accused(incarnation);
     this.#refuted(result);
-    if (result !== "refuted") return;
-    this.context.stats.refutations++;
-    this.context.awareness.apply(1);
+    if (result === "refuted") this.context.awareness.apply(1);
   }
 
   #refuted(result: RefutationResult): void {

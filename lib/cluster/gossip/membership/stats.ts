@@ -21,10 +21,6 @@ export interface MembershipStats {
   probes: number;
   /** Probes without an answer by the end of their interval. */
   probesFailed: number;
-  /** The number of suspects that this node declared failed, because their suspicion timed out here first. */
-  declared: number;
-  /** Accusations of this node that it refuted. */
-  refutations: number;
   /** The number of times that this process was paused and extended its deadlines. */
   lapses: number;
   conflicts: number;
@@ -40,8 +36,6 @@ export function newStats(): MembershipStats {
     bytesOut: 0,
     probes: 0,
     probesFailed: 0,
-    declared: 0,
-    refutations: 0,
     lapses: 0,
     conflicts: 0,
     broadcastsDropped: 0,

@@ -7,9 +7,8 @@ import type { StreamTarget } from "./stream_target.ts";
 
 /** Runs this node's outgoing stream operations: state exchanges, and probes of members that datagrams do not reach. */
 export class StreamClient {
-  /** The number of exchanges requested, and the number that failed. */
+  /** The number of exchanges requested. */
   exchanges = 0;
-  exchangesFailed = 0;
   readonly #runner: ExchangeRunner;
   /**
    * A separate runner for exchanges with nodes that are probably down. Those wait long for an answer, and must not
@@ -41,7 +40,6 @@ export class StreamClient {
     this.#runner.run(target).then(this.onExchanged, (error: unknown) => {
       if (this.#stopped.signal.aborted) return;
       this.onExchanged();
-      this.exchangesFailed++;
       const name = target.node === undefined ? `${target.hosts[0]}:${target.nodePort}` : `node ${shortId(target.node)}`;
       const line = () => `exchanging gossip state with ${name} failed: ${(error as Error).message}`;
       this.log.say(`exchange ${name}`, this.clocks.steadyMs(), line);

@@ -57,13 +57,12 @@ test("what goes to a name waits for nothing: it is dropped until the address is 
   expect(heard[0]!.text).toBe("now");
 });
 
-test("a family that the socket has not, and what is no address, are dropped and counted", async () => {
+test("a family that the socket has not, and what is no address, are dropped", async () => {
   const four = await socketAt("127.0.0.1");
   expect(four.send("[::1]:9", bytes("x"))).toBe(false);
   expect(four.send("nothing", bytes("x"))).toBe(false);
   four.close();
   expect(four.send(`127.0.0.1:9`, bytes("closed"))).toBe(false);
-  expect(four.dropped).toBe(3);
 });
 
 test("a port that is taken is an error that names it", async () => {

@@ -24,9 +24,6 @@ export interface UdpSocketOptions {
  * the protocol tolerates loss.
  */
 export class UdpSocket {
-  /** Datagrams that could not be sent. */
-  dropped = 0;
-
   private constructor(private readonly socket: DatagramSocket, private readonly resolver: DnsResolver) {}
 
   /** Binds the socket. Throws UNAVAILABLE, naming the address, if that fails. */
@@ -62,9 +59,7 @@ export class UdpSocket {
   send(to: string, datagram: Uint8Array): boolean {
     const address = parseAddress(to);
     const host = address === undefined ? undefined : this.resolver.now(address.host);
-    const isSent = address !== undefined && host !== undefined && this.socket.sendNow(datagram, address.port, host);
-    if (!isSent) this.dropped++;
-    return isSent;
+    return address !== undefined && host !== undefined && this.socket.sendNow(datagram, address.port, host);
   }
 
   unref(): void {

@@ -65,7 +65,6 @@ console.log(JSON.stringify({
   entries: catalog.stats.entries,
   heapMB: round((after.heapBytes - before.heapBytes) / 1e6),
   residentMB: round((after.residentBytes - before.residentBytes) / 1e6),
-  estimatedMB: round(catalog.stats.bytes / 1e6),
   receiveMicroseconds: round((receiveMs * 1_000) / payloads.length),
   digestBytes: catalog.digest().length,
   digestMicroseconds: round(microseconds(() => catalog.digest())),
