@@ -15,7 +15,7 @@ import {
   type RemoteLogLine,
   type RequestLogLine,
 } from "../../service/agent_api/mod.ts";
-import { NO_COORDINATES } from "../coordinates/mod.ts";
+import { measureRtt, NO_COORDINATES } from "../coordinates/mod.ts";
 import { latestPackage, packageManifest } from "../../package/mod.ts";
 import { receivePackage } from "./receive_package.ts";
 import { logLines, requestLines } from "./serve_node_logs.ts";
@@ -63,9 +63,9 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
 
   async measureRtt(node: string): Promise<number> {
     const { id, isSelf } = findMember(await this.members(), node);
-    return isSelf
-      ? 0
-      : await this.clusterOfNode.networkFor(`measuring the round trip to ${node.slice(0, 64)}`).measureRtt(id);
+    if (isSelf) return 0;
+    const { remoteNodes } = this.clusterOfNode.networkFor(`measuring the round trip to ${node.slice(0, 64)}`);
+    return await measureRtt(remoteNodes.agentOf(id));
   }
 
   async join(token?: string, address?: string): Promise<ClusterStatus> {

@@ -9,13 +9,6 @@ const ADDRESSES_LENGTH_MAX = 256;
 
 const LOOPBACK = "127.0.0.1";
 
-/** An address of an interface. */
-export interface InterfaceAddress {
-  readonly address: string;
-  readonly family: string;
-  readonly internal: boolean;
-}
-
 /**
  * Returns the hosts at which other nodes may reach this node, best first: the configured addresses, else the listen
  * address, else the addresses of the network interfaces, IPv4 before IPv6. Omits link-local addresses (fe80::, with a
@@ -26,8 +19,10 @@ export function ownAddresses(
 ): string[] {
   if (settings.addresses !== undefined) return settings.addresses.slice(0, ADDRESSES_MAX);
   if (!ANY_HOSTS.has(settings.host)) return [settings.host];
-  const usable = interfaces().filter(({ address, internal }) => !internal && !/^fe[89ab]/i.test(address));
-  const sorted = [...usable.filter(isFour), ...(settings.host === "::" ? usable.filter((one) => !isFour(one)) : [])];
+  const usable = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
+    .filter(({ address, internal }) => !internal && !/^fe[89ab]/i.test(address));
+  const { IPv4 = [], IPv6 = [] } = Object.groupBy(usable, ({ family }) => family);
+  const sorted = settings.host === "::" ? [...IPv4, ...IPv6] : IPv4;
   const found = [...new Set(sorted.map(({ address }) => address))];
   return found.length === 0 ? [LOOPBACK] : fitting(found);
 }
@@ -42,12 +37,4 @@ function fitting(addresses: readonly string[]): string[] {
   let length = 0;
   const until = addresses.findIndex((address) => (length += address.length) > ADDRESSES_LENGTH_MAX);
   return addresses.slice(0, until === -1 ? ADDRESSES_MAX : Math.min(until, ADDRESSES_MAX));
-}
-
-function isFour({ family }: InterfaceAddress): boolean {
-  return family === "IPv4";
-}
-
-function interfaces(): InterfaceAddress[] {
-  return Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
 }

@@ -1,4 +1,4 @@
-import { toCellError } from "../../base/mod.ts";
+import { logFailure } from "../../base/mod.ts";
 import { readJson, writeJson } from "../../host/home/mod.ts";
 import { type Coordinate, flawOf } from "../../vivaldi/mod.ts";
 
@@ -28,11 +28,12 @@ export class CoordinateFile {
 
   /** Saves the coordinate. Logs a failure instead of throwing. */
   write(coordinate: Coordinate): void {
-    try {
-      writeJson(this.path, { format: FORMAT, node: this.node, coordinate }, { isIndented: true });
-    } catch (error) {
-      this.log(`warn: remembering this node's coordinate: ${toCellError(error).message}`);
-    }
+    const saved = { format: FORMAT, node: this.node, coordinate };
+    logFailure(
+      this.log,
+      "warn: remembering this node's coordinate",
+      () => writeJson(this.path, saved, { isIndented: true }),
+    );
   }
 }
 

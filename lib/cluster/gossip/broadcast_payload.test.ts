@@ -1,15 +1,15 @@
 import { expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
-import { catalogPayload, keyPayload, readPayload, revocationPayload } from "./broadcast_payload.ts";
+import { encodePayload, keyPayload, readPayload } from "./broadcast_payload.ts";
 import { decodeHello, encodeHello } from "./bootstrap/hello_payload.ts";
 import { createClusterKey } from "./encryption/cluster_key.ts";
 
 test("broadcasts are read as they were written; that of a key has not the key", () => {
-  expect(readPayload(catalogPayload(new Uint8Array([1, 2])))).toEqual({
+  expect(readPayload(encodePayload("catalog", new Uint8Array([1, 2])))).toEqual({
     kind: "catalog",
     record: new Uint8Array([1, 2]),
   });
-  expect(readPayload(revocationPayload(new Uint8Array([3])))).toEqual({
+  expect(readPayload(encodePayload("revocation", new Uint8Array([3])))).toEqual({
     kind: "revocation",
     bytes: new Uint8Array([3]),
   });

@@ -1,6 +1,6 @@
 import { CellError, DeadlineTimer, formatAddress, isSlowPath, SECOND } from "../../base/mod.ts";
 import type { NodeId, NodeIdentity } from "../../net/identity/mod.ts";
-import { samplePayload } from "./broadcast_payload.ts";
+import { encodePayload } from "./broadcast_payload.ts";
 import type { Catalog, OwnEntry } from "./catalog/mod.ts";
 import type { ClockSkew } from "./clock_skew_warning.ts";
 import { COPIED_KEY_TOLD_MS, type CopiedNodeKey } from "./node_record/copied_key_warning.ts";
@@ -18,13 +18,13 @@ import { encodeKeys } from "./keys/key_rotation_policy.ts";
 import { SeedDialer } from "./bootstrap/seed_dialer.ts";
 import { LanDiscovery } from "./bootstrap/lan_discovery.ts";
 import type { NodeFacts } from "./node_record/node_record.ts";
-import { DatagramSender } from "./datagram_sender.ts";
 import { DnsResolver } from "./transport/dns_resolver.ts";
 import { DatagramKind, type Refusal } from "./encryption/mod.ts";
 import { parseAddress, type SocketAddress } from "./transport/socket_address.ts";
 import { StreamClient } from "./push_pull/stream_client.ts";
 import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";
 import { openGossipSocket, type UdpSocket } from "./transport/udp_socket.ts";
+import { encodeHello } from "./bootstrap/hello_payload.ts";
 
 /** The maximum time that `leave` spends announcing this node's departure. */
 const LEAVE_MS_MAX = 3 * SECOND;
@@ -44,7 +44,6 @@ export class GossipNode {
   readonly #dispatcher: DatagramDispatcher;
   readonly #exchanger: Exchanger;
   readonly #calls: StreamClient;
-  readonly #datagramSender: DatagramSender;
   readonly #helloHandler: HelloHandler;
   readonly #seedDialer: SeedDialer;
   readonly #absentDialer: AbsentMemberDialer;
@@ -64,7 +63,7 @@ export class GossipNode {
     const exchange = (target: StreamTarget) => this.#calls.exchange(target);
     this.#timer = new DeadlineTimer(clocks.steadyMs, () => this.#tick());
     this.#state = new GossipState(options, socket.port, {
-      send: (to, packet) => this.#datagramSender.send(to, DatagramKind.MEMBERSHIP, packet),
+      send: (to, packet) => this.#send(to, DatagramKind.MEMBERSHIP, packet),
       exchange,
       probe: (id, target, timeoutMs) => this.#probe(id, target, timeoutMs),
       onChanged: () => this.#noteMembers(),
@@ -72,7 +71,6 @@ export class GossipNode {
     this.#exchanger = new Exchanger(this.#state, clocks.steadyMs());
     const schedule = () => this.#schedule();
     this.#calls = new StreamClient(this.#exchanger, options.streams, clocks, this.#state.limitedLog, schedule);
-    this.#datagramSender = new DatagramSender(this.#state, clocks, socket);
     this.#helloHandler = new HelloHandler(
       (record) => this.#state.isKnown(record),
       random,
@@ -81,16 +79,16 @@ export class GossipNode {
     this.#dispatcher = new DatagramDispatcher(this.#state, clocks, {
       onHello: (heard) => this.#helloHandler.hear(heard, this.#state.membership.live, clocks.steadyMs()),
       exchange,
-      tellRevoked: (revocation, to) => this.#datagramSender.send(to, DatagramKind.REVOCATION, revocation),
-      tellRemapped: (to) => this.#datagramSender.send(to, DatagramKind.REMAPPED, new Uint8Array(0)),
+      tellRevoked: (revocation, to) => this.#send(to, DatagramKind.REVOCATION, revocation),
+      tellRemapped: (to) => this.#send(to, DatagramKind.REMAPPED, new Uint8Array(0)),
       onRemapped: (sender) => options.events.onRemapped?.(sender),
-      introduce: (to) => this.#datagramSender.sayHello(to, false),
+      introduce: (to) => this.#sayHello(to, false),
     });
     const dialerDeps = {
       isAlone: () => this.#isAlone,
       hasKey: () => !this.#state.keyring.ring.isEmpty,
       isMemberAt: (address: string) => this.#isMemberAt(address),
-      sayHello: (to: SocketAddress) => this.#datagramSender.sayHello(to, true),
+      sayHello: (to: SocketAddress) => this.#sayHello(to, true),
       exchange,
       search: (target: StreamTarget) => this.#calls.search(target),
       isMemberAbsent: () => options.absent().length > 0,
@@ -127,7 +125,8 @@ export class GossipNode {
     socket.unref();
     try {
       node = new GossipNode(options, socket, resolver);
-      await node.#begin(multicast);
+      if (multicast !== undefined) node.#lan = await node.#openLan(multicast);
+      node.#tick();
       return node;
     } catch (error) {
       node?.stop();
@@ -223,14 +222,14 @@ export class GossipNode {
   /** See `Membership.suspect`. */
   suspect(node: NodeId): void {
     if (this.#isStopped) return;
-    this.#state.suspect(node);
+    this.#state.apply(this.#state.membership.suspect(node, this.options.clocks.steadyMs()));
     this.#schedule();
   }
 
   /** See `Membership.failSuspect`. */
   failSuspect(node: NodeId): void {
     if (this.#isStopped) return;
-    this.#state.failSuspect(node);
+    this.#state.apply(this.#state.membership.failSuspect(node, this.options.clocks.steadyMs()));
     this.#schedule();
   }
 
@@ -261,7 +260,7 @@ export class GossipNode {
    */
   greet(node: NodeId): void {
     const to = parseAddress(this.#state.routes.resolve(node) ?? "");
-    if (to !== undefined) this.#datagramSender.sayHello(to, true);
+    if (to !== undefined) this.#sayHello(to, true);
   }
 
   /** Starts a state exchange with whichever member has this address. It works without a common gossip key. */
@@ -271,18 +270,18 @@ export class GossipNode {
 
   /** Sends these bytes with every answer to a ping from now on. */
   answerPingsWith(sample: Uint8Array): void {
-    this.#state.membership.answerPingsWith(samplePayload(sample));
+    this.#state.membership.answerPingsWith(encodePayload("sample", sample));
   }
 
   /** Broadcasts a node's coordinate, in the place of an earlier one that still waits. */
   tellCoordinate(node: NodeId, statement: Uint8Array): void {
-    this.#state.tellCoordinate(node, statement);
+    this.#state.broadcast(`coordinate ${node}`, encodePayload("coordinate", statement), true);
     this.#schedule();
   }
 
   /** Broadcasts a signed record of the service scheduler, replacing any queued broadcast with the same key. */
   tellRecord(key: string, record: Uint8Array): void {
-    this.#state.tellRecord(key, record);
+    this.#state.broadcast(`record ${key}`, encodePayload("record", record), true);
     this.#schedule();
   }
 
@@ -342,7 +341,7 @@ export class GossipNode {
     if (this.#left === undefined) {
       this.#left = Promise.withResolvers();
       this.#leaveUntilMs = this.options.clocks.steadyMs() + LEAVE_MS_MAX;
-      this.#state.leave();
+      this.#state.apply(this.#state.membership.leave(this.options.clocks.steadyMs()));
       this.#tick();
     }
     await this.#left.promise;
@@ -354,16 +353,11 @@ export class GossipNode {
     this.#isStopped = true;
     this.#timer.stop();
     this.#calls.stop();
-    this.#state.stop();
+    this.#state.catalogChanges.stop();
     this.#seedDialer.stop();
     this.#lan?.close();
     this.socket.close();
     this.#left?.resolve();
-  }
-
-  async #begin(multicast: MulticastOptions | undefined): Promise<void> {
-    if (multicast !== undefined) this.#lan = await this.#openLan(multicast);
-    this.#tick();
   }
 
   async #openLan(multicast: MulticastOptions): Promise<LanDiscovery> {
@@ -392,6 +386,20 @@ export class GossipNode {
     this.#schedule();
   }
 
+  #sayHello({ host, port }: SocketAddress, wantsAnswer: boolean): void {
+    this.#send(formatAddress(host, port), DatagramKind.HELLO, this.#hello(wantsAnswer));
+  }
+
+  #hello(wantsAnswer: boolean): Uint8Array {
+    return encodeHello({ wantsAnswer, record: this.#state.description.record });
+  }
+
+  /** Encrypts and sends a datagram. Sends nothing while the node has no cluster key. */
+  #send(to: string, kind: DatagramKind, payload: Uint8Array): void {
+    const datagram = this.#state.seal.seal(kind, payload, this.options.clocks.wallMs());
+    if (datagram !== undefined) this.socket.send(to, datagram);
+  }
+
   #actOnHello({ kind, heard }: HelloAction): void {
     const { record, from, isMulticast } = heard;
     if (kind === "connect") {
@@ -401,7 +409,7 @@ export class GossipNode {
       return this.#calls.exchange(target);
     }
     // A multicast hello comes from a send-only socket, so answer to the gossip port from the record.
-    this.#datagramSender.sayHello(isMulticast ? { host: from.host, port: record.gossipPort } : from, false);
+    this.#sayHello(isMulticast ? { host: from.host, port: record.gossipPort } : from, false);
   }
 
   #probe(id: NodeId, target: StreamTarget, timeoutMs: number): void {
@@ -411,7 +419,7 @@ export class GossipNode {
       // A fast answer proves that the member is near, also if no ping reaches it.
       const tookMs = clocks.steadyMs() - startedAtMs;
       if (isReached && !isSlowPath(tookMs)) this.#state.measured(id, tookMs);
-      this.#state.onProbed(id, isReached);
+      this.#state.membership.onProbeStream(id, isReached, clocks.steadyMs());
       this.#schedule();
     });
   }
@@ -427,7 +435,8 @@ export class GossipNode {
     } else {
       for (const action of this.#helloHandler.take(steadyMs)) this.#actOnHello(action);
       if (this.#lan !== undefined && steadyMs >= this.#lan.nextHelloAtMs) {
-        this.#lan.sayHello(this.#datagramSender.helloToAll(), this.#isAlone);
+        const hello = this.#state.seal.seal(DatagramKind.HELLO, this.#hello(true), this.options.clocks.wallMs());
+        this.#lan.sayHello(hello, this.#isAlone);
       }
       if (steadyMs >= this.#seedDialer.nextAtMs) this.#seedDialer.dialAll();
       if (steadyMs >= this.#absentDialer.nextAtMs) this.#absentDialer.tick(steadyMs);

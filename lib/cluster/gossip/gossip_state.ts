@@ -6,7 +6,7 @@ import {
   shortId,
   verifyNodeSignature,
 } from "../../net/identity/mod.ts";
-import { catalogPayload, coordinatePayload, keyPayload, readPayload, recordPayload } from "./broadcast_payload.ts";
+import { encodePayload, keyPayload, readPayload } from "./broadcast_payload.ts";
 import { Catalog, hasMore, type Item, type OwnEntry } from "./catalog/mod.ts";
 import { ClockSkewWarning } from "./clock_skew_warning.ts";
 import { KeyManager } from "./keys/key_manager.ts";
@@ -41,7 +41,7 @@ export interface GossipDriver {
   send(to: string, packet: Uint8Array): void;
   /** Starts a full state exchange with `target`. */
   exchange(target: StreamTarget): void;
-  /** Probes a member over a stream, and reports the result to `onProbed`. */
+  /** Probes a member over a stream, and reports the result to `Membership.onProbeStream`. */
   probe(id: NodeId, target: StreamTarget, timeoutMs: number): void;
   /** Called when the membership changes. */
   onChanged(): void;
@@ -70,14 +70,14 @@ export class GossipState implements ExchangeState {
   #sample: Uint8Array | undefined;
   #mappingsAtMs = 0;
   #distancesRevision = 0;
-  readonly #catalogChanges: CatalogChangeBatcher;
+  readonly catalogChanges: CatalogChangeBatcher;
   readonly #toldGone = new Cooldown(TELL_GONE_MS, TOLD_GONE_KEPT_MAX);
   readonly #revocationHandler: RevocationHandler;
 
   constructor(private readonly options: ValidGossipOptions, gossipPort: number, private readonly driver: GossipDriver) {
     const { identity, revocations, events, random, keyRing } = options;
     const [wallMs, steadyMs] = this.#now();
-    this.#catalogChanges = new CatalogChangeBatcher((service) => events.onCatalog?.(service));
+    this.catalogChanges = new CatalogChangeBatcher((service) => events.onCatalog?.(service));
     this.self = identity.nodeId;
     this.description = new LocalNodeRecord(identity, { ...options.facts, gossipPort });
     this.limitedLog = new RateLimitedLog((line) => events.log(line));
@@ -88,13 +88,13 @@ export class GossipState implements ExchangeState {
       waits: options.waitsForKeys,
       keyRing,
       random,
-      announce: (key: ClusterKey) => this.#broadcast("key", keyPayload(key)),
+      announce: (key: ClusterKey) => this.broadcast("key", keyPayload(key)),
       onKeys: (bytes: Uint8Array) => events.onKeys?.(bytes),
     };
     this.keyring = new KeyManager(keys, wallMs, steadyMs);
     const revocationDeps = {
       forget: (node: NodeId) => this.#shutOut(node),
-      broadcast: (key: string, payload: Uint8Array) => this.#broadcast(key, payload),
+      broadcast: (key: string, payload: Uint8Array) => this.broadcast(key, payload),
     };
     this.#revocationHandler = new RevocationHandler(
       revocations,
@@ -118,7 +118,7 @@ export class GossipState implements ExchangeState {
       verify: (node, bytes, signature) => this.isSignedBy(node, bytes, signature),
       firstVersion: wallMs,
       options: options.catalog,
-      onChange: (service) => this.#catalogChanges.note(service),
+      onChange: (service) => this.catalogChanges.note(service),
     });
   }
 
@@ -134,7 +134,7 @@ export class GossipState implements ExchangeState {
   tick(): void {
     const [wallMs, steadyMs] = this.#now();
     this.membership.distances.tick(steadyMs);
-    this.#apply(this.membership.tick(steadyMs));
+    this.apply(this.membership.tick(steadyMs));
     this.#tell(this.catalog.tick(wallMs));
     for (const { message } of this.catalog.takeReports()) this.options.events.log(message);
     if (steadyMs >= this.keyring.checkAtMs) this.#checkKeys(wallMs, steadyMs);
@@ -144,16 +144,12 @@ export class GossipState implements ExchangeState {
   /** Processes a decrypted membership packet from `sender`. */
   receive(sender: NodeId, from: string, packet: Uint8Array): void {
     this.#sender = sender;
-    this.#apply(this.membership.receive(from, packet, this.options.clocks.steadyMs()));
+    this.apply(this.membership.receive(from, packet, this.options.clocks.steadyMs()));
     this.#sender = this.#sample = undefined;
     const member = this.membership.member(sender);
     const { steadyMs } = this.options.clocks;
     if (member === undefined || isLive(member) || !this.#toldGone.pass(sender, steadyMs())) return;
-    this.#apply(this.membership.hasSpoken(sender, from, steadyMs()));
-  }
-
-  onProbed(id: NodeId, isReached: boolean): void {
-    this.membership.onProbeStream(id, isReached, this.options.clocks.steadyMs());
+    this.apply(this.membership.hasSpoken(sender, from, steadyMs()));
   }
 
   /** Publishes an instance of this node. Throws as `Catalog.put` does. */
@@ -168,27 +164,11 @@ export class GossipState implements ExchangeState {
   /** Updates and announces this node's record. Throws INVALID_ARGUMENT for facts that other nodes would reject. */
   describe(facts: Partial<NodeFacts>, identity?: NodeIdentity): void {
     this.description.change(facts, identity);
-    this.#apply(this.membership.updateSelf(this.options.clocks.steadyMs()));
-  }
-
-  tellCoordinate(node: NodeId, statement: Uint8Array): void {
-    this.#broadcast(`coordinate ${node}`, coordinatePayload(statement), true);
-  }
-
-  tellRecord(key: string, record: Uint8Array): void {
-    this.#broadcast(`record ${key}`, recordPayload(record), true);
-  }
-
-  suspect(node: NodeId): void {
-    this.#apply(this.membership.suspect(node, this.options.clocks.steadyMs()));
-  }
-
-  failSuspect(node: NodeId): void {
-    this.#apply(this.membership.failSuspect(node, this.options.clocks.steadyMs()));
+    this.apply(this.membership.updateSelf(this.options.clocks.steadyMs()));
   }
 
   ping(node: NodeId): void {
-    this.#apply(this.membership.touch(node, this.options.clocks.steadyMs()));
+    this.apply(this.membership.touch(node, this.options.clocks.steadyMs()));
   }
 
   /** See `GossipNode.measured`. */
@@ -196,15 +176,6 @@ export class GossipState implements ExchangeState {
     if (this.membership.member(node)?.state !== "alive") this.membership.distances.outdate(node);
     this.membership.distances.note(node, rttMs);
     this.#reportDistances();
-  }
-
-  /** Stops the notifications about catalog changes. */
-  stop(): void {
-    this.#catalogChanges.stop();
-  }
-
-  leave(): void {
-    this.#apply(this.membership.leave(this.options.clocks.steadyMs()));
   }
 
   /** Removes a node with a revocation issued on this node. Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED. */
@@ -297,7 +268,7 @@ export class GossipState implements ExchangeState {
   }
 
   takeMembership(state: Uint8Array): void {
-    this.#apply(this.membership.merge(state, this.options.clocks.steadyMs()));
+    this.apply(this.membership.merge(state, this.options.clocks.steadyMs()));
   }
 
   catalogDigest(): Uint8Array {
@@ -346,7 +317,8 @@ export class GossipState implements ExchangeState {
     return { id, state, isSelf, isHeardDirectly, mappedAddress, record, forMs, ...path };
   }
 
-  #apply(effects: readonly Effect[]): void {
+  /** Carries out the effects of an input to `membership`. */
+  apply(effects: readonly Effect[]): void {
     for (const effect of effects) this.#do(effect);
     this.#reportDistances();
   }
@@ -462,12 +434,12 @@ export class GossipState implements ExchangeState {
   #tell(items: readonly Item[]): void {
     for (const { key, service, payload } of items) {
       const hasSubstitutes = this.catalog.entries(service).length >= RING_INSTANCES_MIN;
-      this.#broadcast(`catalog ${key}`, catalogPayload(payload), hasSubstitutes);
+      this.broadcast(`catalog ${key}`, encodePayload("catalog", payload), hasSubstitutes);
     }
   }
 
   /** A broadcast that a node may miss for a while takes the ring, unless this node is behind a router. */
-  #broadcast(key: string, payload: Uint8Array, mayBeMissed = false): void {
+  broadcast(key: string, payload: Uint8Array, mayBeMissed = false): void {
     this.membership.broadcast(
       key,
       payload,
@@ -478,7 +450,7 @@ export class GossipState implements ExchangeState {
 
   #shutOut(node: NodeId): void {
     const [wallMs, steadyMs] = this.#now();
-    this.#apply(this.membership.remove(node, steadyMs));
+    this.apply(this.membership.remove(node, steadyMs));
     this.#forget(node, wallMs);
   }
 

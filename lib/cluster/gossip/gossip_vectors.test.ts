@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { createTrust, formatPem } from "../../net/identity/mod.ts";
-import { catalogPayload, keyPayload, readPayload, revocationPayload } from "./broadcast_payload.ts";
+import { encodePayload, keyPayload, readPayload } from "./broadcast_payload.ts";
 import type { Message } from "./membership/message.ts";
 import { decodePacket, encodeMessage } from "./membership/packet.ts";
 import { decodeState, digestOf, encodeState, type StateEntry } from "./membership/push_pull_state.ts";
@@ -170,8 +170,8 @@ test("broadcasts are read as what stands beside them, and written the same", () 
   for (const { payload, ...said } of vectors.broadcasts) {
     const read = readPayload(bytesOf(payload))!;
     expect(messageVector(read as unknown as Message)).toEqual(said);
-    if (read.kind === "catalog") expect(hexOf(catalogPayload(read.record))).toBe(payload);
-    else if (read.kind === "revocation") expect(hexOf(revocationPayload(read.bytes))).toBe(payload);
+    if (read.kind === "catalog") expect(hexOf(encodePayload("catalog", read.record))).toBe(payload);
+    else if (read.kind === "revocation") expect(hexOf(encodePayload("revocation", read.bytes))).toBe(payload);
     else if (read.kind === "key") expect(hexOf(keyPayload({ ...read, secret: new Uint8Array(32) }))).toBe(payload);
   }
   expect(vectors.broadcasts.map(({ kind }) => kind)).toEqual(["catalog", "revocation", "key"]);

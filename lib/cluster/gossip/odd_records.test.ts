@@ -35,15 +35,19 @@ const BROADCASTS: Record<Exclude<payloads.BroadcastPayload["kind"], "record">, (
   catalog: (random) => {
     const entry = mutateValue({ ...HELLO_ENTRY, service: "odd", instance: "odd@1", version: Date.now() }, random);
     const record = tolerating(MalformedError, () => makeRecord(ada.nodeId, entry.version, entry, entry, sign));
-    return payloads.catalogPayload(record?.bytes ?? new Uint8Array());
+    return payloads.encodePayload("catalog", record?.bytes ?? new Uint8Array());
   },
   revocation: (random) => {
     const atMs = random.pick([0, Date.now(), 2 ** 48 - 1]);
-    return payloads.revocationPayload(cluster.authority.revoke(mutateValue(bob.nodeId, random), ada.nodeId, atMs));
+    return payloads.encodePayload(
+      "revocation",
+      cluster.authority.revoke(mutateValue(bob.nodeId, random), ada.nodeId, atMs),
+    );
   },
   key: (random) => payloads.keyPayload(mutateValue(KEY, random)),
-  sample: (random) => payloads.samplePayload(encodeSample(mutateValue(SAMPLE, random))),
-  coordinate: (random) => payloads.coordinatePayload(signStatement(ada.nodeId, mutateValue(SAMPLE, random), sign)),
+  sample: (random) => payloads.encodePayload("sample", encodeSample(mutateValue(SAMPLE, random))),
+  coordinate: (random) =>
+    payloads.encodePayload("coordinate", signStatement(ada.nodeId, mutateValue(SAMPLE, random), sign)),
 };
 
 let folder: string;

@@ -71,7 +71,9 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
       if (tried.has(candidate)) continue;
       tried.add(candidate);
       signal.throwIfAborted();
-      const link = await dialOrTell(() => dialer.dial(candidate, token.fingerprint, signal, token.node), failures);
+      // The address may belong to another machine by now, so continue with the other addresses.
+      const link = await dialer.dial(candidate, token.fingerprint, signal, token.node)
+        .catch((thrown: unknown) => void failures.push(toCellError(thrown)));
       // Wait for the answer even if `signal` is aborted, because the request consumes one use of the token.
       if (link !== undefined) return await ask(link, attempt);
       if (isDialTimeout(failures.at(-1))) silent.set(candidate, failures.length - 1);
@@ -126,16 +128,6 @@ function nobody(failures: readonly CellError[], isLanAsked: boolean): CellError 
 
 function withoutStop(message: string): string {
   return message.replace(/[.;,\s]+$/, "");
-}
-
-async function dialOrTell(dial: () => Promise<Link>, failures: CellError[]): Promise<Link | undefined> {
-  try {
-    return await dial();
-  } catch (thrown) {
-    // The address may belong to another machine by now, so continue with the other addresses.
-    failures.push(toCellError(thrown));
-    return undefined;
-  }
 }
 
 async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {

@@ -1,10 +1,12 @@
 import { CellError, MINUTE } from "../../base/mod.ts";
 import {
   createToken,
+  FINGERPRINT_BYTES,
   parseToken,
   redeem,
   redemptionError,
   tokenIdOf,
+  type TokenOptions,
   type TokenRecord,
 } from "../../net/identity/mod.ts";
 import type { IssuedToken, OpenToken, TokenRequest } from "../../service/agent_api/mod.ts";
@@ -20,18 +22,9 @@ export const SPENT_MAX = 64;
 
 const TTL_MS_DEFAULT = 60 * MINUTE;
 const USES_DEFAULT = 1;
-/** The size of a fingerprint, which is a SHA-256 hash. */
-const FINGERPRINT_BYTES = 32;
 
 /** The cluster and the addresses that a new token points to. */
-export interface TokenTarget {
-  /** The fingerprint of the founder's key. */
-  readonly fingerprint: Uint8Array;
-  /** This node's id. Set only in a cluster with several root keys, that is, once an authority has been added. */
-  readonly node?: string | undefined;
-  /** The HOST:PORT addresses that accept join requests. */
-  readonly addresses: readonly string[];
-}
+export type TokenTarget = Pick<TokenOptions, "fingerprint" | "node" | "addresses">;
 
 /** Creates, lists, revokes and redeems this node's join tokens. A valid token admits any machine to the cluster. */
 export class Tokens {
@@ -65,7 +58,7 @@ export class Tokens {
   create(request: TokenRequest, target: TokenTarget): IssuedToken {
     this.#assertCanCreate();
     const { text, record } = this.#make(request, target);
-    const seekKey = base64(this.seekKeyOf(parseToken(text).secret));
+    const seekKey = this.seekKeyOf(parseToken(text).secret).toBase64();
     this.file.update({
       tokens: [...this.#spent().slice(-SPENT_MAX), ...this.#usable(), { ...storedOf(record), seekKey }],
     });
@@ -142,13 +135,9 @@ export class Tokens {
 }
 
 function storedOf({ id, secretHash, expiresAtMs, usesLeft }: TokenRecord): Omit<StoredToken, "seekKey"> {
-  return { id, secretHash: base64(secretHash), expiresAtMs, usesLeft };
+  return { id, secretHash: secretHash.toBase64(), expiresAtMs, usesLeft };
 }
 
 function recordOf({ id, secretHash, expiresAtMs, usesLeft }: StoredToken): TokenRecord {
   return { id, secretHash: Buffer.from(secretHash, "base64"), expiresAtMs, usesLeft };
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("base64");
 }

@@ -1,16 +1,10 @@
 import type { GossipNode } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
-import type { KnownMembers } from "../persistence/mod.ts";
-import type { RemoteNodes } from "../service_discovery/mod.ts";
+import type { NetworkContext } from "./network_context.ts";
 
 /** Gives `lib/events` access to the cluster's members and their agents. */
 export class EventTransport {
-  constructor(
-    private readonly gossip: GossipNode,
-    private readonly remoteNodes: RemoteNodes,
-    private readonly known: KnownMembers,
-    private readonly removed: { has(node: string): boolean },
-  ) {}
+  constructor(private readonly gossip: GossipNode, private readonly context: NetworkContext) {}
 
   get selfId(): string {
     return this.gossip.id;
@@ -19,7 +13,7 @@ export class EventTransport {
   /** True while a member known from the last run has neither reappeared in gossip nor been declared missing. */
   get isArriving(): boolean {
     const present = new Set(this.gossip.members().map(({ id }) => id));
-    return this.known.missing(present, Infinity).length > this.remoteNodes.missing(present).length;
+    return this.context.known.missing(present, Infinity).length > this.context.remoteNodes.missing(present).length;
   }
 
   /**
@@ -32,8 +26,8 @@ export class EventTransport {
     const current = members.filter(({ state, record }) =>
       state === "alive" || state === "suspect" || !liveNames.has(record.name)
     );
-    const ids = [...current, ...this.known.everybody()].map(({ id }) => id);
-    return new Set(ids.filter((id) => !this.removed.has(id)));
+    const ids = [...current, ...this.context.known.everybody()].map(({ id }) => id);
+    return new Set(ids.filter((id) => !this.context.revocations.has(id)));
   }
 
   /** Returns the other members that are alive or suspect. */
@@ -48,16 +42,17 @@ export class EventTransport {
   }
 
   failedNames(): string[] {
-    return this.remoteNodes.members().filter(({ state }) => state === "failed").map(({ name }) => name);
+    return this.context.remoteNodes.members().filter(({ state }) => state === "failed").map(({ name }) => name);
   }
 
   nameOf(node: string): string {
-    return this.remoteNodes.nameOf(node) ?? this.known.everybody().find(({ id }) => id === node)?.name ?? shortId(node);
+    return this.context.remoteNodes.nameOf(node) ??
+      this.context.known.everybody().find(({ id }) => id === node)?.name ?? shortId(node);
   }
 
   /** Sends an events query to a node's agent. */
   async ask(node: string, question: string, argument: Uint8Array): Promise<Uint8Array> {
-    return await this.remoteNodes.agentOf(node).askEvents(question, argument);
+    return await this.context.remoteNodes.agentOf(node).askEvents(question, argument);
   }
 
   async *openChannel(
@@ -65,6 +60,6 @@ export class EventTransport {
     requests: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array, void, void> {
-    yield* this.remoteNodes.agentOf(node).eventLine(requests, signal);
+    yield* this.context.remoteNodes.agentOf(node).eventLine(requests, signal);
   }
 }

@@ -1,50 +1,31 @@
 import { routerOf } from "../connections/mod.ts";
-import type { GossipNode } from "../gossip/mod.ts";
-import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../../net/identity/mod.ts";
-import type { RemoteNodes } from "../service_discovery/mod.ts";
+import type { ClusterMember, GossipNode } from "../gossip/mod.ts";
+import { readCertificate, verifyNode } from "../../net/identity/mod.ts";
 import { succeeds } from "../../base/mod.ts";
+import type { NetworkContext } from "./network_context.ts";
 
 /** The facts about a cluster member that the service scheduler (the fleet) uses. */
-export interface LinkedMember {
-  readonly id: string;
+export interface LinkedMember extends Pick<ClusterMember, "id" | "forMs" | "slowRttMs" | "isUnmeasured"> {
   readonly name: string;
   readonly isLive: boolean;
   readonly isSuspect?: boolean;
-  /** How long the member has been in its current gossip state. */
-  readonly forMs: number;
   /** When the member's agent joined the gossip, by that member's clock; 0 if gossip does not know the member. */
   readonly startedAtMs: number;
-  /** See `ClusterMember.slowRttMs`. */
-  readonly slowRttMs?: number | undefined;
-  /** See `ClusterMember.isUnmeasured`. */
-  readonly isUnmeasured?: boolean | undefined;
 }
 
 /** Gives the service scheduler (the fleet) access to the cluster's members, broadcasts and record exchanges. */
 export class FleetTransport {
-  constructor(
-    private readonly gossip: GossipNode,
-    private readonly remoteNodes: RemoteNodes,
-    private readonly own: { identity(): NodeIdentity; trust(): Trust; hasBundles(node: string): boolean },
-  ) {}
+  constructor(private readonly gossip: GossipNode, private readonly context: NetworkContext) {}
 
   /** Returns all members, including this node and remembered nodes that have been missing since it started. */
   members(): LinkedMember[] {
     const known = this.gossip.members().map(({ id, state, forMs, slowRttMs, isUnmeasured, record }) => {
       const { name, startedAtMs } = record;
       const isSuspect = state === "suspect";
-      return {
-        id,
-        name,
-        isLive: state === "alive" || isSuspect,
-        isSuspect,
-        forMs,
-        startedAtMs,
-        slowRttMs,
-        isUnmeasured,
-      };
+      const isLive = state === "alive" || isSuspect;
+      return { id, name, isLive, isSuspect, forMs, startedAtMs, slowRttMs, isUnmeasured };
     });
-    const missed = this.remoteNodes.missing(new Set(known.map(({ id }) => id)));
+    const missed = this.context.remoteNodes.missing(new Set(known.map(({ id }) => id)));
     return [
       ...known,
       ...missed.map(({ id, name, sinceMs }) => ({ id, name, isLive: false, forMs: sinceMs, startedAtMs: 0 })),
@@ -53,7 +34,7 @@ export class FleetTransport {
 
   /** Whether only bundles reach a node. */
   hasBundles(node: string): boolean {
-    return this.own.hasBundles(node);
+    return this.context.known.bundlePeers().some(({ id }) => id === node);
   }
 
   /** See `Membership.healthScore`. */
@@ -79,7 +60,7 @@ export class FleetTransport {
   }
 
   certificateOf(node: string): Uint8Array | undefined {
-    const own = this.own.identity();
+    const own = this.context.identity;
     return node === own.nodeId ? own.certificate.der : this.gossip.member(node)?.record.certificate;
   }
 
@@ -90,7 +71,7 @@ export class FleetTransport {
   vouchesFor(certificate: Uint8Array): boolean {
     return succeeds(() => {
       const { notBeforeMs, notAfterMs } = readCertificate(certificate);
-      verifyNode(certificate, this.own.trust(), Math.min(Math.max(Date.now(), notBeforeMs), notAfterMs), "a writer");
+      verifyNode(certificate, this.context.trust, Math.min(Math.max(Date.now(), notBeforeMs), notAfterMs), "a writer");
     });
   }
 
@@ -100,6 +81,6 @@ export class FleetTransport {
   }
 
   async exchange(node: string, request: Uint8Array): Promise<Uint8Array> {
-    return await this.remoteNodes.agentOf(node).records(request);
+    return await this.context.remoteNodes.agentOf(node).records(request);
   }
 }

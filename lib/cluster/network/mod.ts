@@ -1,7 +1,7 @@
 /**
  * The components that run while the network is on. `network.ts` starts and stops the agent's port, the gossip
- * (`start_gossip.ts`), the connections to other agents and the published list of instances. They share
- * `network_context.ts`, are wired together in `component_factories.ts`, and react to membership changes in
+ * (`start_gossip.ts`), the connections to other agents and the published list of instances. They share its base
+ * class in `network_context.ts`, are wired together in `component_factories.ts`, and react to membership changes in
  * `member_change_handlers.ts`. `pipe_methods.ts` relays connections. Events and the fleet use the network through
  * `event_transport.ts` and `fleet_transport.ts`. `published_facts_refresh.ts` checks every few seconds for changes of
  * this node's instances, addresses and clock.

@@ -78,7 +78,7 @@ export interface NetworkInputs {
 }
 
 /**
- * The state that the components of one network share. The constructor makes the components that need no port. `Network` sets
+ * The part of a `Network` that its components share. The constructor makes the components that need no port. `Network` sets
  * the others, one after the other, while it starts.
  */
 export class NetworkContext {

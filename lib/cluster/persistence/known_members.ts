@@ -46,6 +46,9 @@ interface BundlePeer extends Pick<Known, "id" | "name"> {
   readonly bundleAt: number;
 }
 
+/** The lists in the file. */
+type Document = { members?: Known[]; departed?: Departed[]; admitted?: Admitted[]; bundlePeers?: BundlePeer[] };
+
 /**
  * Persists the other cluster members across restarts. Gossip reports only the nodes that are running, so without this
  * list a node that is down while this agent, or the whole site, restarts would never be reported as missing.
@@ -247,28 +250,18 @@ export class KnownMembers {
     this.#timer.unref();
   }
 
-  #read(): { members?: Known[]; departed?: Departed[]; admitted?: Admitted[]; bundlePeers?: BundlePeer[] } {
-    type Document = {
-      format: unknown;
-      cluster: unknown;
-      members: unknown[];
-      departed?: unknown[];
-      admitted?: unknown[];
-      bundlePeers?: unknown[];
-    };
-    return readJson(
-      this.path,
-      ({ format, cluster, members, departed = [], admitted = [], bundlePeers = [] }: Document) => {
-        if (format !== FORMAT || cluster !== this.cluster) return {};
-        return {
-          members: members.filter(isKnown),
-          departed: departed.filter(isDeparted),
-          admitted: admitted.filter(isAdmitted),
-          bundlePeers: bundlePeers.filter(isBundlePeer),
-        };
-      },
-      { onDamage: ({ message }) => this.log(`warn: reading ${this.path}: ${message}`) },
-    ) ?? {};
+  #read(): Document {
+    const onDamage = ({ message }: Error): void => this.log(`warn: reading ${this.path}: ${message}`);
+    return readJson(this.path, (stored: Document & { format: unknown; cluster: unknown }) => {
+      if (stored.format !== FORMAT || stored.cluster !== this.cluster) return {};
+      const { members, departed = [], admitted = [], bundlePeers = [] } = stored;
+      return {
+        members: members!.filter(isKnown),
+        departed: departed.filter((node) => hasTime(node, "leftAt")),
+        admitted: admitted.filter((node) => hasTime(node, "admittedAt")),
+        bundlePeers: bundlePeers.filter((node) => hasTime(node, "bundleAt")),
+      };
+    }, { onDamage }) ?? {};
   }
 }
 
@@ -278,19 +271,10 @@ function isWhereabouts(value: unknown): value is Whereabouts {
     Number.isInteger(gossipPort) && Number.isInteger(nodePort);
 }
 
-function isDeparted(value: unknown): value is Departed {
-  const { id, name, leftAt } = (value ?? {}) as Partial<Departed>;
-  return typeof id === "string" && typeof name === "string" && typeof leftAt === "number";
-}
-
-function isAdmitted(value: unknown): value is Admitted {
-  const { id, name, admittedAt } = (value ?? {}) as Partial<Admitted>;
-  return typeof id === "string" && typeof name === "string" && typeof admittedAt === "number";
-}
-
-function isBundlePeer(value: unknown): value is BundlePeer {
-  const { id, name, bundleAt } = (value ?? {}) as Partial<BundlePeer>;
-  return typeof id === "string" && typeof name === "string" && typeof bundleAt === "number";
+/** Whether a stored node has an id, a name, and the time `key`. */
+function hasTime(value: unknown, key: "leftAt" | "admittedAt" | "bundleAt"): boolean {
+  const { id, name, [key]: time } = (value ?? {}) as Record<string, unknown>;
+  return typeof id === "string" && typeof name === "string" && typeof time === "number";
 }
 
 function isKnown(value: unknown): value is Known {

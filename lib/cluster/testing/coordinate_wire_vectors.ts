@@ -1,4 +1,4 @@
-import { coordinatePayload, samplePayload } from "../gossip/broadcast_payload.ts";
+import { encodePayload } from "../gossip/broadcast_payload.ts";
 import { vectorWorld } from "../../net/identity/testing/mod.ts";
 import { type Coordinate, distanceMs } from "../../vivaldi/mod.ts";
 import { encodeSample, signStatement } from "../coordinates/signed_coordinate.ts";
@@ -12,7 +12,7 @@ const B: Coordinate = { ...A, vector: A.vector.with(0, 42.5).with(1, 0), heightM
 export async function coordinatesDocument(): Promise<string> {
   const { bob } = await vectorWorld();
   const sampleOf = (change: Partial<Coordinate>): string =>
-    samplePayload(encodeSample({ version: VERSION, coordinate: { ...A, ...change } })).toHex();
+    encodePayload("sample", encodeSample({ version: VERSION, coordinate: { ...A, ...change } })).toHex();
   const statement = signStatement(bob.nodeId, { version: VERSION, coordinate: A }, (bytes) => bob.sign(bytes));
   const document = {
     nodeId: bob.nodeId,
@@ -22,7 +22,7 @@ export async function coordinatesDocument(): Promise<string> {
     b: B,
     distance: distanceMs(A, B),
     sample: sampleOf({}),
-    statement: coordinatePayload(statement).toHex(),
+    statement: encodePayload("coordinate", statement).toHex(),
     refusedSamples: [
       { refused: "malformed", payload: sampleOf({}).slice(0, -2) },
       { refused: "dimension", payload: sampleOf({ vector: [1, 2] }) },

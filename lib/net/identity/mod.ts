@@ -88,7 +88,7 @@ export { Authority, NODE_LIFETIME_MS } from "./authority.ts";
 export { type Certificate, readCertificate } from "./certificate_parser.ts";
 export { createCredentials, createInstanceKey, type Credentials } from "./instance_credentials.ts";
 export type { Identity, VerifiedIdentity } from "./identity_uri.ts";
-export { formatToken, type JoinToken, parseToken, SECRET_BYTES } from "./join_token.ts";
+export { FINGERPRINT_BYTES, formatToken, type JoinToken, parseToken, SECRET_BYTES } from "./join_token.ts";
 export {
   createKeyPair,
   type KeyPair,
@@ -109,7 +109,14 @@ export { PROOF_BYTES_MAX, proveIdentity, verifyProof } from "./identity_proof.ts
 export { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 export { type Revocation, REVOCATION_BYTES } from "./revocation.ts";
 export { REVOCATIONS_MAX, RevocationSet } from "./revocation_set.ts";
-export { createToken, redeem, redemptionError, tokenIdOf, type TokenRecord } from "./join_token_record.ts";
+export {
+  createToken,
+  redeem,
+  redemptionError,
+  tokenIdOf,
+  type TokenOptions,
+  type TokenRecord,
+} from "./join_token_record.ts";
 export { RootStore } from "./root_key_store.ts";
 export { formatRecoveryKey, parseRecoveryKey, RECOVERY_SEED_BYTES } from "./recovery_key.ts";
 export { issuerOf, ROOTS_BYTES_MAX, SignedRootList } from "./signed_root_list.ts";

@@ -1,4 +1,4 @@
-import { constants, fstatSync, openSync, readSync, type Stats } from "node:fs";
+import { constants, fstatSync, openSync, readFileSync, type Stats } from "node:fs";
 import { CellError, errorCode } from "../../base/mod.ts";
 import { octal } from "../../host/home/mod.ts";
 import { effectiveUserId, ownedFile } from "../../host/sys/mod.ts";
@@ -23,19 +23,12 @@ export function readKeyFile(path: string, bytesMax: number): Uint8Array | undefi
     throw unreadable(path, error);
   }
   using _ = ownedFile(fd);
-  const { size } = checked(path, fstatSync(fd), bytesMax);
-  const bytes = new Uint8Array(size);
-  let length = 0;
-  while (length < size) {
-    const count = readSync(fd, bytes, length, size - length, null);
-    if (count === 0) break;
-    length += count;
-  }
-  return bytes.subarray(0, length);
+  assertSafe(path, fstatSync(fd), bytesMax);
+  return new Uint8Array(readFileSync(fd));
 }
 
-/** Returns `found` after checking the file's type, owner, mode and size. */
-function checked(path: string, found: Stats, bytesMax: number): Stats {
+/** Checks the file's type, owner, mode and size. */
+function assertSafe(path: string, found: Stats, bytesMax: number): void {
   if (!found.isFile()) {
     throw refusedFile(path, "FAILED_PRECONDITION", "expected a file, found something else. Move it away.");
   }
@@ -64,7 +57,6 @@ function checked(path: string, found: Stats, bytesMax: number): Stats {
       `expected at most ${bytesMax} bytes, found ${found.size}. Move it away.`,
     );
   }
-  return found;
 }
 
 function unreadable(path: string, error: unknown): CellError {

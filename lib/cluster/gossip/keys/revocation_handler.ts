@@ -1,6 +1,6 @@
 import { CellError } from "../../../base/mod.ts";
 import type { NodeId, Revocation, RevocationSet } from "../../../net/identity/mod.ts";
-import { revocationPayload } from "../broadcast_payload.ts";
+import { encodePayload } from "../broadcast_payload.ts";
 import type { KeyManager } from "./key_manager.ts";
 import type { GossipEvents } from "../gossip_options.ts";
 
@@ -60,7 +60,7 @@ export class RevocationHandler {
     }
     for (const { node } of revocations.slice(0, REVOCATIONS_TOLD_MAX)) {
       const bytes = this.set.bytesOf(node);
-      if (bytes !== undefined) this.deps.broadcast(`revocation ${node}`, revocationPayload(bytes));
+      if (bytes !== undefined) this.deps.broadcast(`revocation ${node}`, encodePayload("revocation", bytes));
     }
   }
 }

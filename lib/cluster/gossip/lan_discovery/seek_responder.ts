@@ -1,4 +1,4 @@
-import { SECOND, TokenBucket } from "../../../base/mod.ts";
+import { SECOND, setBounded, TokenBucket } from "../../../base/mod.ts";
 import { keyIdOf, SEAL_OVERHEAD_BYTES, type SealingKey } from "../encryption/mod.ts";
 import { sealingKeyOf } from "./token_derived_key.ts";
 import { encodeAnswer, QUESTION_BYTES, readQuestion } from "./seek_message.ts";
@@ -68,9 +68,7 @@ export class SeekResponder {
     const name = Buffer.from(challenge).toString("hex");
     const count = (this.#answered.get(name) ?? 0) + 1;
     if (count > ANSWERS_PER_QUESTION_MAX) return false;
-    const [oldest] = this.#answered.keys();
-    if (this.#answered.size >= QUESTIONS_KEPT_MAX && oldest !== undefined) this.#answered.delete(oldest);
-    this.#answered.set(name, count);
+    setBounded(this.#answered, name, count, QUESTIONS_KEPT_MAX);
     return true;
   }
 }

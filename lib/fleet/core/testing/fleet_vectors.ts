@@ -1,4 +1,4 @@
-import { recordPayload } from "../../../cluster/gossip/broadcast_payload.ts";
+import { encodePayload } from "../../../cluster/gossip/broadcast_payload.ts";
 import { vectorWorld } from "../../../net/identity/testing/mod.ts";
 import { HOOK_OWED, type RecordBody } from "../mod.ts";
 import { hasAuthor, signRecord, slotSubject } from "../signed_record.ts";
@@ -56,7 +56,7 @@ export async function fleetDocument(): Promise<string> {
       endorsements: 0,
       writer: identity.nodeId,
     };
-    return { ...draft, broadcast: recordPayload(signRecord(draft, (bytes) => identity.sign(bytes))) };
+    return { ...draft, broadcast: encodePayload("record", signRecord(draft, (bytes) => identity.sign(bytes))) };
   });
   const document = { ...placementVectors(), scoresDigest: scoresDigest(), publicKey: identity.publicKey, records };
   const hex = function (this: Record<string, unknown>, key: string, value: unknown): unknown {

@@ -4,7 +4,7 @@ import { VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "../../../../net/i
 import { Catalog, type OwnEntry } from "../../catalog/mod.ts";
 import { hash64 } from "../../catalog/content_hash.ts";
 import { type CatalogRecord, makeRecord } from "../../catalog/signed_record.ts";
-import { parseSync } from "../../catalog/sync_message.ts";
+import { hasMore, parseSync } from "../../catalog/sync_message.ts";
 
 const FULL: OwnEntry = {
   service: "hello",
@@ -141,7 +141,8 @@ function catalogOf(self: NodeIdentity, other: NodeIdentity): Catalog {
 
 /** What a message of anti-entropy says. */
 export function messageVector(message: Uint8Array): object {
-  const { isCut, digest, outlines, wants, records: carried } = parseSync(message)!;
+  const { digest, outlines, wants, records: carried } = parseSync(message)!;
+  const isCut = hasMore(message);
   const owners = [...digest?.owners ?? []].map(([owner, { isAlive, hashHigh, hashLow }]) => ({
     owner,
     isAlive,

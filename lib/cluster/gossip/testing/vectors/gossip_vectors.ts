@@ -1,5 +1,5 @@
 import { VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "../../../../net/identity/testing/mod.ts";
-import { catalogPayload, keyPayload, revocationPayload } from "../../broadcast_payload.ts";
+import { encodePayload, keyPayload } from "../../broadcast_payload.ts";
 import { digestOf as membershipDigestOf, encodeState } from "../../membership/push_pull_state.ts";
 import { digestOf, encodeExchange, type ExchangeMessage } from "../../push_pull/exchange_message.ts";
 import { encodeHello } from "../../bootstrap/hello_payload.ts";
@@ -47,8 +47,8 @@ function broadcastVectors(world: VectorWorld) {
   const revocation = authority.revoke(bob.nodeId, ada.nodeId, VECTOR_TIME_MS);
   const { id, createdAtMs } = VECTOR_KEY;
   return [
-    { payload: hex(catalogPayload(record)), kind: "catalog", record: hex(record) },
-    { payload: hex(revocationPayload(revocation)), kind: "revocation", bytes: hex(revocation) },
+    { payload: hex(encodePayload("catalog", record)), kind: "catalog", record: hex(record) },
+    { payload: hex(encodePayload("revocation", revocation)), kind: "revocation", bytes: hex(revocation) },
     { payload: hex(keyPayload(VECTOR_KEY)), kind: "key", id, createdAtMs },
   ];
 }
