@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { formatAddress } from "../../base/mod.ts";
 import { NETWORK_DEFAULTS } from "../../host/home/mod.ts";
-import { ADDRESSES_MAX, type InterfaceAddress, ownAddresses } from "./own_addresses.ts";
-import { eachWithInterfaces, four } from "../testing/fake_network_interfaces.ts";
+import { ADDRESSES_MAX, ownAddresses } from "./own_addresses.ts";
+import { eachWithInterfaces, four, type InterfaceAddress } from "../testing/fake_network_interfaces.ts";
 
 const machine = eachWithInterfaces();
 const six = (address: string): InterfaceAddress => ({ address, family: "IPv6", internal: false });

@@ -1,6 +1,12 @@
 import { afterEach, beforeEach, spyOn } from "bun:test";
 import * as os from "node:os";
-import type { InterfaceAddress } from "../connections/own_addresses.ts";
+
+/** An address of an interface. */
+export interface InterfaceAddress {
+  readonly address: string;
+  readonly family: string;
+  readonly internal: boolean;
+}
 
 /** Gives this machine other interfaces in each test of a file: those that the test puts into `addresses`, at first none. */
 export function eachWithInterfaces(): { addresses: readonly InterfaceAddress[] } {

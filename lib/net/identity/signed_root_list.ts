@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { ByteReader, ByteWriter, CellError, KIB } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, KIB, setBounded } from "../../base/mod.ts";
 import {
   type Grant,
   LIST_BYTES_MAX,
@@ -75,10 +75,8 @@ export class SignedRootList implements KnownRoots {
   /** Remembers that a node's certificate was accepted, for `takeOusted`. */
   noteAccepted(node: NodeId, { issuerKeyId, publicKey, name }: Vouched): void {
     const key = `${issuerOf({ issuerKeyId })} ${node}`;
-    this.#accepted.delete(key);
-    const [oldest] = this.#accepted.keys();
-    if (this.#accepted.size >= ACCEPTED_MAX && oldest !== undefined) this.#accepted.delete(oldest);
-    this.#accepted.set(key, { issuerKeyId: issuerKeyId?.slice(), publicKey: publicKey.slice(), name });
+    const accepted = { issuerKeyId: issuerKeyId?.slice(), publicKey: publicKey.slice(), name };
+    setBounded(this.#accepted, key, accepted, ACCEPTED_MAX);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { CellError, formatPublicKey } from "../../base/mod.ts";
+import { CellError, formatPublicKey, orElse } from "../../base/mod.ts";
 import {
   createPinnedTrust,
   fingerprintOf,
@@ -23,7 +23,7 @@ export function foreignIdentity(
   address: string,
 ): VerifiedIdentity & { readonly clusterKey: string } | undefined {
   const der = shown.chain().at(-1);
-  const authority = der && authorityIn(der);
+  const authority = der && orElse(() => authorityIn(der), undefined);
   if (der === undefined || authority === undefined) return undefined;
   if (Buffer.compare(authority, own.caCertificate.publicKey) === 0) return undefined;
   const clusterKey = formatPublicKey(authority);
@@ -40,10 +40,6 @@ export function foreignIdentity(
 
 /** Returns the public key if `der` is a founder's CA certificate. Unlike a grant, that has no URI. */
 function authorityIn(der: Uint8Array): Uint8Array | undefined {
-  try {
-    const { isIssuer, pathLength, uri, publicKey } = readCertificate(der);
-    return isIssuer && pathLength !== 0 && uri === undefined ? publicKey : undefined;
-  } catch {
-    return undefined;
-  }
+  const { isIssuer, pathLength, uri, publicKey } = readCertificate(der);
+  return isIssuer && pathLength !== 0 && uri === undefined ? publicKey : undefined;
 }
