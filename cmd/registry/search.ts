@@ -1,4 +1,4 @@
-import { CellError } from "../../lib/base/mod.ts";
+import { abridged, CellError } from "../../lib/base/mod.ts";
 import type { SearchHit } from "../../lib/registry/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -38,7 +38,7 @@ export function searchCommand(): AnyCommand {
     .action(async (words, { limit = LIMIT_DEFAULT, json }) => {
       const { searchRegistry, shortKey, knownAuthors } = await import("../../lib/registry/mod.ts");
       const { hits, isCut, warnings, failures } = await searchRegistry(words.join(" "), limit);
-      warn(firstOf(warnings));
+      warn(abridged(warnings, PROBLEMS_SHOWN_MAX));
       const rows = hits.map((hit) => row(hit, hit.author ?? `${shortKey(hit.release.authority)} (not trusted)`));
       if (json) await printJson(hits.map(shown));
       else if (hits.length > 0) await printLines(titledTable(COLUMNS, rows, stdoutStyle()));
@@ -47,13 +47,9 @@ export function searchCommand(): AnyCommand {
       if (isCut) say(`more than ${limit} services match; add a word, or raise --limit`);
       const gravest = failures.find(({ code }) => code !== "UNAVAILABLE") ?? failures[0];
       if (gravest === undefined) return;
-      throw new CellError(gravest.code, firstOf(failures.map(({ message }) => message)).join("\n"));
+      const messages = failures.map(({ message }) => message);
+      throw new CellError(gravest.code, abridged(messages, PROBLEMS_SHOWN_MAX).join("\n"));
     });
-}
-
-function firstOf(lines: readonly string[]): readonly string[] {
-  const left = lines.length - PROBLEMS_SHOWN_MAX;
-  return left > 0 ? [...lines.slice(0, PROBLEMS_SHOWN_MAX), `and ${left} more`] : lines;
 }
 
 function shown({ author, release }: SearchHit): object {

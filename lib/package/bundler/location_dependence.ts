@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { orElse } from "../../base/mod.ts";
 
 /** Matches the names of JavaScript and TypeScript files. */
 export const SCRIPT_NAME = /\.[cm]?[jt]sx?$/;
@@ -36,11 +37,7 @@ export function locationDependence(file: string): string | undefined {
 /** Strips the comments from code. Returns the text unchanged if it cannot be parsed. */
 function withoutComments(text: string, file: string): string {
   const loader = /\.[cm]?ts$/.test(file) ? "ts" : "tsx";
-  try {
-    // Looking at a file must not run its macros.
-    return new Bun.Transpiler({ loader, deadCodeElimination: false, trimUnusedImports: false, macro: false as never })
-      .transformSync(text);
-  } catch {
-    return text;
-  }
+  // Looking at a file must not run its macros.
+  const options = { loader, deadCodeElimination: false, trimUnusedImports: false, macro: false as never } as const;
+  return orElse(() => new Bun.Transpiler(options).transformSync(text), text);
 }

@@ -1,8 +1,8 @@
-import { closeSync, openSync, readSync } from "node:fs";
 import { ruleFlaw, RULES, type ScalingRules } from "../../service/scaling_rules/mod.ts";
-import { CellError, decodeText, orThrow, publicKeyIn, toCellError } from "../../base/mod.ts";
+import { attempting, decodeText, orThrow, publicKeyIn, toCellError, tolerating } from "../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../host/home/mod.ts";
 import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../../host/sandbox/mod.ts";
+import { readBoundedFile } from "../../host/sys/mod.ts";
 import {
   findTomlFile,
   isTable,
@@ -242,30 +242,9 @@ function readCapsid(reader: KeyReader): CapsidSettings {
 
 /** Reads a `cell.toml`, never beyond its size limit. Returns undefined if the file does not exist. */
 export function readConfigText(path: string): string | undefined {
-  let fd: number;
-  try {
-    fd = openSync(path, "r");
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT" || code === "ENOTDIR") return undefined;
-    throw new CellError("INVALID_ARGUMENT", `reading ${path}: ${message}`, { cause: error });
-  }
-  try {
-    const buffer = Buffer.alloc(CONFIG_BYTES_MAX + 1);
-    let bytes = 0;
-    for (let read = -1; read !== 0 && bytes < buffer.length; bytes += read) {
-      read = readSync(fd, buffer, bytes, buffer.length - bytes, null);
-    }
-    if (bytes > CONFIG_BYTES_MAX) {
-      throw new CellError("INVALID_ARGUMENT", `reading ${path}: it has more than ${CONFIG_BYTES_MAX} bytes`);
-    }
-    return decodeText(buffer.subarray(0, bytes), `reading ${path}`);
-  } catch (error) {
-    if (error instanceof CellError) throw error;
-    throw new CellError("INVALID_ARGUMENT", `reading ${path}: ${(error as Error).message}`, { cause: error });
-  } finally {
-    closeSync(fd);
-  }
+  const read = (): Uint8Array => readBoundedFile(path, CONFIG_BYTES_MAX, `it has more than ${CONFIG_BYTES_MAX} bytes`);
+  const bytes = attempting(`reading ${path}`, "INVALID_ARGUMENT", () => tolerating(["ENOENT", "ENOTDIR"], read));
+  return bytes && decodeText(bytes, `reading ${path}`);
 }
 
 /**

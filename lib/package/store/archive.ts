@@ -1,6 +1,6 @@
 import { fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KIB, periodicYield, toCellError } from "../../base/mod.ts";
+import { CellError, KIB, orThrow, periodicYield } from "../../base/mod.ts";
 import { transferGarbage } from "../../net/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import {
@@ -144,11 +144,8 @@ function* takeOmitted(
 }
 
 function receivedManifest(manifestBytes: Uint8Array): PackageManifest {
-  try {
-    return parseManifest(new TextDecoder().decode(manifestBytes), `the received ${MANIFEST_FILE}`);
-  } catch (error) {
-    throw new CellError("INVALID_ARGUMENT", toCellError(error).message, { cause: error });
-  }
+  const parse = () => parseManifest(new TextDecoder().decode(manifestBytes), `the received ${MANIFEST_FILE}`);
+  return orThrow(parse, (cause) => new CellError("INVALID_ARGUMENT", cause.message, { cause }));
 }
 
 function* part(folder: string, name: string): Generator<Uint8Array, void, void> {

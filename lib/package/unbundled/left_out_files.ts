@@ -1,6 +1,6 @@
-import { readdirSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { abbreviatedList, orElse } from "../../base/mod.ts";
+import { namesIfReadable } from "../../host/sys/mod.ts";
 import { foldersOf } from "../format/mod.ts";
 import { filesMatching, isInside, kindOf } from "./file_patterns.ts";
 import { listOwnFiles } from "./pack_folder.ts";
@@ -62,5 +62,5 @@ export function ignoredInMount(folder: string, mounted: string): string[] {
 }
 
 function entriesOf(folder: string): string[] {
-  return orElse(() => readdirSync(folder), []).map((name) => join(folder, name));
+  return namesIfReadable(folder).map((name) => join(folder, name));
 }

@@ -209,12 +209,9 @@ function problemOf({ file, line, column, path, message, hint, excerpt }: SchemaE
 }
 
 function withExcerpt(problem: Problem): Problem {
-  if (problem.excerpt !== undefined || problem.file === undefined) return problem;
-  try {
-    return { ...problem, excerpt: excerptOf(readFileSync(problem.file, "utf8"), problem.line, problem.column) };
-  } catch {
-    return problem;
-  }
+  const { file, line, column } = problem;
+  if (problem.excerpt !== undefined || file === undefined) return problem;
+  return { ...problem, excerpt: orElse(() => excerptOf(readFileSync(file, "utf8"), line, column), undefined) };
 }
 
 /**

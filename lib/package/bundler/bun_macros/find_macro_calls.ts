@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import type ts from "typescript";
+import { orElse } from "../../../base/mod.ts";
 import { macroImports } from "../../../schema/typescript/mod.ts";
 import { displayPath } from "../../../host/sys/mod.ts";
 import { isRefusedMacro } from "../run_bundler.ts";
@@ -48,11 +49,7 @@ export function readMacroFile(compiler: typeof ts, path: string, text: string): 
 }
 
 function moduleOf(specifier: string, importer: string): string | undefined {
-  try {
-    const path = Bun.resolveSync(specifier, dirname(importer));
-    return path.startsWith("/") ? path : undefined;
-  } catch {
-    // The bundler reports the unresolved import.
-    return undefined;
-  }
+  // The bundler reports an unresolved import.
+  const path = orElse(() => Bun.resolveSync(specifier, dirname(importer)), "");
+  return path.startsWith("/") ? path : undefined;
 }

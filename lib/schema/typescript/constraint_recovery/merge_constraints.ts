@@ -126,13 +126,10 @@ class Recovery {
   /** Returns a reference to an alias, so that users see the name and the description that they wrote. */
   private aliasOf(name: string, type: Type): Type {
     const key = JSON.stringify([name, type]);
-    let alias = this.aliases.get(key);
-    if (alias === undefined) {
+    return this.aliases.getOrInsertComputed(key, () => {
       const definition = { ...this.otherTypes[name]!, type };
-      alias = { definition, reference: { kind: "ref", name }, original: name, wanted: name };
-      this.aliases.set(key, alias);
-    }
-    return alias.reference;
+      return { definition, reference: { kind: "ref", name }, original: name, wanted: name };
+    }).reference;
   }
 
   private lose(): void {

@@ -55,21 +55,13 @@ export async function loadLibrary(): Promise<Library> {
 
 /** Returns the text of the chunks that the source mentions, and of their transitive references. */
 function select(chunks: LibraryChunk[], need: LibraryNeed): string {
-  const byName = new Map<string, LibraryChunk[]>();
-  for (const chunk of chunks) {
-    const others = byName.get(chunk.name);
-    if (others === undefined) byName.set(chunk.name, [chunk]);
-    else others.push(chunk);
-  }
+  const byName = Map.groupBy(chunks, ({ name }) => name);
   const texts: string[] = [];
-  const done = new Set<LibraryChunk>();
   const queue = new Set(
     [...NEEDED_BY_SYNTAX, ...[...need.identifiers].flatMap(both)].filter((name) => byName.has(name)),
   );
   for (const name of queue) {
     for (const chunk of byName.get(name)!) {
-      if (done.has(chunk)) continue;
-      done.add(chunk);
       const members = chunk.members?.filter((member) => member.name === undefined || need.words.has(member.name));
       texts.push(
         members === undefined ? chunk.text : `${chunk.text}\n${members.map(({ text }) => text).join("\n")}\n}`,
