@@ -15,10 +15,6 @@ declare module "*.java" {
   const text: string;
   export default text;
 }
-declare module "*.c" {
-  const text: string;
-  export default text;
-}
 declare module "*.h" {
   const text: string;
   export default text;

@@ -4,6 +4,7 @@ import {
   type Declaration,
   type Declarations,
   type EnumShape,
+  hasField,
   isDeclaration,
   nameWithin,
   type ObjectShape,
@@ -28,14 +29,6 @@ const RESERVED_PARAMETERS = "c ctx args elements nil true false int8 int16 int32
 
 /** The names of the helper types and constructors that generated Go declarations use. */
 export const SUPPORT: readonly string[] = ["Maybe", "MapEntry", "Some", "Null", ...Object.keys(CONTAINERS)];
-
-/**
- * Whether a property or tuple element needs a field in its Go struct. A required one with only one possible value does
- * not.
- */
-export function hasField({ isOptional, shape }: Slot): boolean {
-  return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
-}
 
 /**
  * Assigns the identifiers of a Go client, or of a single type's file. Such files share a package, so their identifiers

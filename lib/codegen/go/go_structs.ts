@@ -1,5 +1,5 @@
-import { indented, type Lines, type ObjectShape, type Slot, type TupleShape } from "../model/mod.ts";
-import { type GoNames, hasField, othersOf } from "./go_names.ts";
+import { hasField, indented, type Lines, type ObjectShape, type Slot, type TupleShape } from "../model/mod.ts";
+import { type GoNames, othersOf } from "./go_names.ts";
 import { onlyValue, type SlotSpelling, spell, spellSlot } from "./go_type_expressions.ts";
 import { aligned, block, comment, quoted, type Row } from "./go_syntax.ts";
 

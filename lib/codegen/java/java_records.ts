@@ -1,6 +1,7 @@
 import { jsonText } from "../../base/mod.ts";
 import {
   type Doc,
+  hasField,
   indented,
   type Lines,
   type ObjectShape,
@@ -29,14 +30,6 @@ interface Component extends SlotSpelling {
   readonly lines: readonly string[];
 }
 
-/**
- * Whether a property or tuple element needs a component in its Java record. A required one with only one possible value
- * does not.
- */
-function hasComponent({ isOptional, shape }: Slot): boolean {
-  return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
-}
-
 /** Generates the record of an object or a tuple. With too many components, the record wraps a map or a list instead. */
 export function recordType(
   struct: ObjectShape | TupleShape,
@@ -54,10 +47,10 @@ export function recordType(
   const head = `public record ${name}${parenthesized(components.map(({ type, name }) => `${type} ${name}`))}`;
   const unused = components.values();
   const withComponent = ({ field, name: accessor }: Component): string => `.with(${field}, ${name}::${accessor})`;
-  const steps = fields.map((slot) => hasComponent(slot) ? withComponent(unused.next().value!) : withFixed(slot, names));
+  const steps = fields.map((slot) => hasField(slot) ? withComponent(unused.next().value!) : withFixed(slot, names));
   // Map each record component to its index among the decoded values, which also include the fields that have no
   // component.
-  const places = [...fields.flatMap((slot, index) => hasComponent(slot) ? [index] : []), fields.length];
+  const places = [...fields.flatMap((slot, index) => hasField(slot) ? [index] : []), fields.length];
   const values = components.map((_, index) => `v.get(${places[index]})`);
   return {
     name,
@@ -86,7 +79,7 @@ function componentsOf(
   names: JavaNames,
 ): Component[] {
   const others = othersShape && othersComponent(kind, spell(othersShape, names));
-  const slots = fields.filter(hasComponent);
+  const slots = fields.filter(hasField);
   const identifiers = names.components(slots, others?.name);
   const components = slots.map((slot, index): Component => ({
     ...spellSlot(slot, names),

@@ -279,3 +279,8 @@ export function isTextKey(key: Shape): boolean {
   if (key.kind === "enum") return key.members.every(({ value }) => typeof value === "string");
   return key.kind === "string" || (key.kind === "constant" && typeof key.value === "string");
 }
+
+/** Whether a property or tuple element needs a field. A required one with only one possible value does not. */
+export function hasField({ isOptional, shape }: Slot): boolean {
+  return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
+}

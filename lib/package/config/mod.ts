@@ -23,19 +23,7 @@ export {
 } from "./program_settings.ts";
 export { MIN_COPIES_DEFAULT, withProtections } from "./protections.ts";
 export { openingTimeMs, releaseSettings } from "./release_settings.ts";
-export {
-  assertCapsidPaths,
-  type ClusterConfig,
-  CONFIG_FILE,
-  configFile,
-  type DependencyConfig,
-  hasBuildListOrSource,
-  NO_CONFIG,
-  parseServiceConfig,
-  readConfigText,
-  readServiceConfig,
-  type ServiceConfig,
-} from "./service_config.ts";
+export * from "./service_config.ts";
 export { settingTexts, type SettingValues } from "./setting_texts.ts";
 export { networkMembers, withPeers } from "./shared_network.ts";
 export { claimedHosts } from "./site_settings.ts";

@@ -113,29 +113,12 @@ function inConfig(problem: Problem, { path }: ProjectConfig): Problem {
 export function parseProblems(output: string, project: string): Problem[] {
   const problems: Problem[] = [];
   for (const line of output.split("\n")) {
-    const [, file, row, column, code, message] = LOCATED.exec(line) ?? [];
-    const [, plainCode, plainMessage] = UNLOCATED.exec(line) ?? [];
+    const [, path, row = 1, column = 1, located, locatedMessage] = LOCATED.exec(line) ?? [];
+    const [, code = located, message = locatedMessage] = path === undefined ? UNLOCATED.exec(line) ?? [] : [];
     const last = problems.at(-1);
-    if (file !== undefined && message !== undefined) {
-      problems.push({
-        file: resolve(project, file),
-        line: Number(row),
-        column: Number(column),
-        code,
-        message,
-        hint: undefined,
-        excerpt: undefined,
-      });
-    } else if (plainMessage !== undefined) {
-      problems.push({
-        file: undefined,
-        line: 1,
-        column: 1,
-        code: plainCode,
-        message: plainMessage,
-        hint: undefined,
-        excerpt: undefined,
-      });
+    if (message !== undefined) {
+      const place = { file: path && resolve(project, path), line: Number(row), column: Number(column) };
+      problems.push({ ...place, code, message, hint: undefined, excerpt: undefined });
     } else if (last !== undefined && /^\s+\S/.test(line)) last.message += `\n${line}`;
   }
   return problems;

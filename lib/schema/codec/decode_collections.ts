@@ -147,19 +147,8 @@ export function listFunction(source: DecoderSource, name: string, list: ListShap
 
 /** Whether values of this type are stored inline in an array, and not on the heap. */
 function isPlain(type: Type, program: CodecSourceBuilder): boolean {
-  return unionMembers(type, program.definitions).every((member) => {
-    switch (member.kind) {
-      case "null":
-      case "undefined":
-      case "boolean":
-      case "number":
-      case "integer":
-      case "literal":
-        return true;
-      default:
-        return false;
-    }
-  });
+  const kinds = ["null", "undefined", "boolean", "number", "integer", "literal"];
+  return unionMembers(type, program.definitions).every(({ kind }) => kinds.includes(kind));
 }
 
 function withoutMinimum(

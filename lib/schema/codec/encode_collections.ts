@@ -46,21 +46,9 @@ function arrivingItems(source: EncoderSource, items: Type): string {
 }
 
 function arrivesAsItIs(type: ResolvedType): boolean {
-  switch (type.kind) {
-    case "number":
-      return type.format === undefined;
-    case "null":
-    case "undefined":
-    case "boolean":
-    case "integer":
-    case "bigint":
-    case "string":
-    case "literal":
-    case "bigintLiteral":
-      return true;
-    default:
-      return false;
-  }
+  if (type.kind === "number") return type.format === undefined;
+  const kinds = ["null", "undefined", "boolean", "integer", "bigint", "string", "literal", "bigintLiteral"];
+  return kinds.includes(type.kind);
 }
 
 /** The function that encodes a map. */

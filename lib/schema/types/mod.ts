@@ -6,16 +6,7 @@
  */
 export * from "./limits.ts";
 export { MACRO_SIGNATURE, type MacroAnswer, type MacroInput } from "./macro_signature.ts";
-export {
-  admits,
-  hasParts,
-  partsOf,
-  resolve,
-  type ResolvedType,
-  type TypeOf,
-  unionMembers,
-  unionSize,
-} from "./resolve_type.ts";
+export * from "./resolve_type.ts";
 export * from "./schema.ts";
 export { formatOf, FORMATS } from "./string_formats.ts";
 export { indexType, propertyName, typeLine, typeText } from "./type_text_for_messages.ts";

@@ -1,4 +1,5 @@
 import type ts from "typescript";
+import { compareText } from "../../base/mod.ts";
 import type { Type } from "../types/mod.ts";
 import { locate, type Problem } from "./problems.ts";
 import type { Place } from "./place.ts";
@@ -8,6 +9,8 @@ export const UNREADABLE: Type = { kind: "unknown" };
 
 /** A path in a message is cut in its middle after this many characters. */
 const PATH_LENGTH_MAX = 200;
+
+type Details = Partial<Pick<Problem, "path" | "hint">> & { message: string; missing?: Problem["missing"] };
 
 /** Collects problems, without duplicates. */
 export class ProblemList {
@@ -24,14 +27,7 @@ export class ProblemList {
   private readonly found = new Map<string, Problem>();
 
   add(place: Place, message: string, hint: string, missing?: Problem["missing"]): void {
-    const file = place.node.getSourceFile();
-    const start = place.node.getStart(file);
-    this.addAt(file, start, place.node.getEnd() - start, {
-      path: place.path,
-      message,
-      hint,
-      ...missing && { missing },
-    });
+    this.addOn(place.node, { path: place.path, message, hint, missing });
   }
 
   /** Records that the compiler has inferred `any`, which a type error may have caused. */
@@ -50,18 +46,16 @@ export class ProblemList {
 
   /** Records a warning at a location. */
   warn(place: Place, message: string): void {
-    const file = place.node.getSourceFile();
-    const start = place.node.getStart(file);
-    this.addAt(file, start, place.node.getEnd() - start, { path: place.path, message }, this.warnings);
+    this.addOn(place.node, { path: place.path, message }, this.warnings);
   }
 
-  addAt(
-    file: ts.SourceFile,
-    offset: number,
-    length: number,
-    { path = "", message, hint = "", missing }: Partial<Problem> & { message: string },
-    list = this.found,
-  ): void {
+  /** Records a problem that marks a whole node. */
+  addOn(node: ts.Node, details: Details, list = this.found): void {
+    this.addAt(node.getSourceFile(), node.getStart(), node.getWidth(), details, list);
+  }
+
+  addAt(file: ts.SourceFile, offset: number, length: number, details: Details, list = this.found): void {
+    const { path = "", message, hint = "", missing } = details;
     const key = `${file.fileName}:${offset}:${message}`;
     if (list.has(key)) return;
     list.set(key, {
@@ -76,9 +70,7 @@ export class ProblemList {
 
   /** Returns the problems in source order. */
   sorted(list: ReadonlyMap<string, Problem> = this.found): Problem[] {
-    const order = (a: Problem, b: Problem): number =>
-      a.file < b.file ? -1 : a.file > b.file ? 1 : a.line - b.line || a.column - b.column;
-    return [...list.values()].sort(order);
+    return [...list.values()].sort((a, b) => compareText(a.file, b.file) || a.line - b.line || a.column - b.column);
   }
 
   get size(): number {

@@ -13,9 +13,8 @@ export function reportSyntaxErrors({ compiler, source, problems }: ReadContext):
 
 /** Reports imports of files that other users have put into shared folders, since the service would run their code. */
 export function reportForeignImports({ source, problems }: ReadContext): void {
-  for (const { node, file, path } of source.foreign) {
-    const start = node.getStart(file);
-    problems.addAt(file, start, node.getEnd() - start, { message: `refusing to import ${path}`, hint: FOREIGN_SOURCE });
+  for (const { node, path } of source.foreign) {
+    problems.addOn(node, { message: `refusing to import ${path}`, hint: FOREIGN_SOURCE });
   }
 }
 
@@ -24,8 +23,7 @@ export function reportMacrosOfServices({ compiler, source, problems }: ReadConte
   for (const file of source.ownFiles) {
     for (const { declaration: { moduleSpecifier }, specifier } of macroImports(compiler, file)) {
       if (!specifier.startsWith("cell:")) continue;
-      const start = moduleSpecifier.getStart(file);
-      problems.addAt(file, start, moduleSpecifier.end - start, {
+      problems.addOn(moduleSpecifier, {
         message: `${specifier} is a service, and cannot be imported as one of Bun's macros`,
         hint: `write /** @expand ${
           specifier.slice("cell:".length)
@@ -48,8 +46,7 @@ export function reportUnresolvedImports(context: ReadContext): void {
     const isStatic = compiler.isImportDeclaration(node.parent) || compiler.isExportDeclaration(node.parent);
     if (!isStatic || !isOwnFile(context, file) || isAmbient(specifier)) continue;
     problems.hasUnknownModule = true;
-    const start = node.getStart(file);
-    problems.addAt(file, start, node.getEnd() - start, {
+    problems.addOn(node, {
       message: `cannot find the module "${specifier}"`,
       hint: /^[./]/.test(specifier)
         ? "there is no such file"

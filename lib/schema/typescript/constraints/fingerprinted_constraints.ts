@@ -14,10 +14,8 @@ export function narrowed(type: Type, tag: ConstraintTag, text: string): Type {
       return checkedNumber({ ...type, ...bound(type, tag, numberOf(tag, text, type.kind === "integer")) });
     case "bigint":
       return checkedBigint({ ...type, ...bigintBound(type, tag, text) });
-    case "string":
-      if (tag === "pattern") return { ...type, pattern: onlyPattern(type.pattern, text) };
-      return checkedCounts({ ...type, ...bound(type, tag, countOf(tag, text)) });
     default:
+      if (type.kind === "string" && tag === "pattern") return { ...type, pattern: onlyPattern(type.pattern, text) };
       return checkedCounts({ ...type, ...bound(type, tag, countOf(tag, text)) });
   }
 }
