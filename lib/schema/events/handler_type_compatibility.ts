@@ -1,21 +1,20 @@
 import { didYouMean, GrowableBuffer, succeeds } from "../../base/mod.ts";
 import { compileCodec } from "../codec/mod.ts";
 import { compareEventTypes } from "../compatibility/mod.ts";
-import { type Definitions, partsOf, type ResolvedType, type Type, typeText, unionMembers } from "../types/mod.ts";
+import {
+  type Definitions,
+  definitionsReached,
+  type ResolvedType,
+  type Type,
+  typeText,
+  unionMembers,
+} from "../types/mod.ts";
 import type { EventHandler, EventType } from "./service_events.ts";
 import { optionExample, type OptionProblem, type WrittenOptions } from "./handler_options.ts";
 
 /** A type with only those definitions that it refers to. */
 export function eventTypeOf(type: Type, definitions: Definitions): EventType {
-  const names = new Set<string>();
-  const pending = [type];
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    if (next.kind !== "ref") pending.push(...partsOf(next));
-    else if (!names.has(next.name)) {
-      names.add(next.name);
-      pending.push(definitions[next.name]!.type);
-    }
-  }
+  const names = definitionsReached([type], (name) => definitions[name]!).keys();
   return { type, types: Object.fromEntries([...names].sort().map((name) => [name, definitions[name]!])) };
 }
 

@@ -1,6 +1,6 @@
 import { abridged, CellError, didYouMean, withReason } from "../../base/mod.ts";
 import { type Alternative, unionPlan } from "../unions/mod.ts";
-import { type Definitions, resolve, type Type } from "../types/mod.ts";
+import { type Definitions, itemTypeOf, propertyTypeOf, resolve, type Type } from "../types/mod.ts";
 import { alternativesFor, typeOfAny } from "./match_union_members.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 
@@ -88,20 +88,12 @@ export function innerType(type: Type, name: string, existing: unknown, definitio
   const chosen = (existing as Record<string, unknown> | undefined)?.[objects.property];
   const members = objects.members.filter((member) => member.values.some((value) => value === chosen));
   const candidates = members.length > 0 ? members : objects.members;
-  return candidates.map((member) => propertyType(member.type, name)).find((found) => found !== undefined);
+  return candidates.map((member) => propertyTypeOf(member.type, name)).find((found) => found !== undefined);
 }
 
 function partOf(container: Alternative, name: string, definitions: Definitions): Type | undefined {
-  switch (container.kind) {
-    case "map":
-      return isKey(name, container.key, definitions) ? container.value : undefined;
-    case "object":
-      return propertyType(container, name);
-    case "tuple":
-      return container.items[Number(name)]?.type ?? container.rest;
-    default:
-      return container.items;
-  }
+  if (container.kind === "map") return isKey(name, container.key, definitions) ? container.value : undefined;
+  return container.kind === "object" ? propertyTypeOf(container, name) : itemTypeOf(container, Number(name));
 }
 
 /** Whether text can stand for a key of this type. */
@@ -113,13 +105,6 @@ function isKey(name: string, type: Type, definitions: Definitions): boolean {
   if (plan.string !== undefined || plan.strings.includes(name)) return true;
   // Accept dates, bytes and bigints here. They are validated later, when they are converted from text.
   return plan.date !== undefined || plan.bytes !== undefined || (plan.bigint !== undefined && /^-?\d+$/.test(name));
-}
-
-function propertyType(
-  object: { properties: { [name: string]: { type: Type } }; index?: Type },
-  name: string,
-): Type | undefined {
-  return Object.hasOwn(object.properties, name) ? object.properties[name]?.type : object.index;
 }
 
 /** Whether a value of this type can be a list. */

@@ -1,4 +1,4 @@
-import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
+import { type Definitions, itemTypeOf, propertyTypeOf, resolve, type ResolvedType, type Type } from "../types/mod.ts";
 import { unionPlan } from "../unions/mod.ts";
 import { isText, memberOfKeys } from "./map_forms.ts";
 
@@ -66,16 +66,6 @@ function memberOf(value: object, type: ResolvedType, definitions: Definitions): 
   const { property, members } = plan.objects;
   const literal = (value as Record<string, unknown>)[property];
   return members.find(({ values }) => values.some((candidate) => candidate === literal))?.type ?? { kind: "unknown" };
-}
-
-function itemTypeOf(type: ResolvedType, index: number): Type | undefined {
-  if (type.kind === "tuple") return type.items[index]?.type ?? type.rest;
-  return type.kind === "array" || type.kind === "set" ? type.items : undefined;
-}
-
-function propertyTypeOf(type: ResolvedType, name: string): Type | undefined {
-  if (type.kind !== "object") return undefined;
-  return Object.hasOwn(type.properties, name) ? type.properties[name]?.type : type.index;
 }
 
 /** An object that keeps `__proto__` as a key. */

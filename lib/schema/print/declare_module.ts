@@ -1,4 +1,4 @@
-import { partsOf, type Schema, type Type } from "../types/mod.ts";
+import { partsOf, type Schema, type Type, typesOfMethod } from "../types/mod.ts";
 import { methodDocumentation } from "./describe_schema.ts";
 import { comment } from "./doc_comments.ts";
 import { isReserved } from "./identifiers.ts";
@@ -39,9 +39,7 @@ export function declareModule(schema: Schema): string {
 export function numberFormats(schema: Schema): string[] {
   const formats = new Set<string>();
   const pending: Type[] = Object.values(schema.types).map(({ type }) => type);
-  for (const method of Object.values(schema.methods)) {
-    pending.push(method.result, ...method.params.map((param) => param.type));
-  }
+  for (const method of Object.values(schema.methods)) pending.push(...typesOfMethod(method));
   for (let type = pending.pop(); type !== undefined; type = pending.pop()) {
     if ("format" in type && type.format !== undefined) formats.add(type.format);
     pending.push(...partsOf(type));

@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { NAMES_IN_A_ROW_MAX, TYPE_DEPTH_MAX, UNION_MEMBERS_MAX } from "./limits.ts";
-import type { Definitions, Type } from "./schema.ts";
+import type { Definition, Definitions, Method, Type } from "./schema.ts";
 
 /** A type that is not a reference to a named type. */
 export type ResolvedType = Exclude<Type, { kind: "ref" }>;
@@ -167,4 +167,39 @@ export function partsOf(type: Type): Type[] {
     default:
       return [];
   }
+}
+
+/** The definitions that types refer to, directly or not, the nearest first. */
+export function definitionsReached(
+  roots: readonly Type[],
+  find: (name: string) => Definition,
+): Map<string, Definition> {
+  const reached = new Map<string, Definition>();
+  const pending = [...roots];
+  for (const type of pending) {
+    if (type.kind !== "ref") pending.push(...partsOf(type));
+    else if (!reached.has(type.name)) {
+      const definition = find(type.name);
+      reached.set(type.name, definition);
+      pending.push(definition.type);
+    }
+  }
+  return reached;
+}
+
+/** The types of the result and the parameters of a method. */
+export function typesOfMethod({ params, result }: Pick<Method, "params" | "result">): Type[] {
+  return [result, ...params.map(({ type }) => type)];
+}
+
+/** The type of the item at an index of an array, a set or a tuple. */
+export function itemTypeOf(type: Type, index: number): Type | undefined {
+  if (type.kind === "tuple") return type.items[index]?.type ?? type.rest;
+  return type.kind === "array" || type.kind === "set" ? type.items : undefined;
+}
+
+/** The type of an object's property, which may be that of its index signature. */
+export function propertyTypeOf(type: Type, name: string): Type | undefined {
+  if (type.kind !== "object") return undefined;
+  return Object.hasOwn(type.properties, name) ? type.properties[name]?.type : type.index;
 }

@@ -3,6 +3,7 @@ import type { Alternative } from "./other_member_properties.ts";
 import {
   admits,
   type Definitions,
+  itemTypeOf,
   omitLabels,
   partsOf,
   type Property,
@@ -145,7 +146,7 @@ export class AmbiguousEncodings {
     const count = Math.max(...lists.map((list) => list.kind === "tuple" ? list.items.length : 0));
     this.charge(count);
     for (let index = 0; index <= count; index++) {
-      const [expected, found] = lists.map((list) => elementAt(list, index));
+      const [expected, found] = lists.map((list) => itemTypeOf(list, index));
       const isFirst = isTested && index === 0;
       // If the two list types allow disjoint first elements, only the empty list matches both, so there is no ambiguous
       // value.
@@ -278,8 +279,4 @@ const ELEMENTS_TESTED_MAX = 8;
 
 function itemAt(list: Alternative, index: number): TupleElement | undefined {
   return list.kind === "tuple" ? list.items[index] : undefined;
-}
-
-function elementAt(list: TypeOf<"array" | "set" | "tuple">, index: number): Type | undefined {
-  return list.kind === "tuple" ? list.items[index]?.type ?? list.rest : list.items;
 }

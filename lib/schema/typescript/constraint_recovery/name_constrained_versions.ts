@@ -1,4 +1,11 @@
-import { type Definition, type Definitions, type Method, partsOf, type Type } from "../../types/mod.ts";
+import {
+  type Definition,
+  type Definitions,
+  definitionsReached,
+  type Method,
+  type Type,
+  typesOfMethod,
+} from "../../types/mod.ts";
 
 /** The methods and types from one reading of the source, without fingerprints. */
 export interface Draft {
@@ -25,9 +32,9 @@ export function nameTypeVersions(plain: Draft, methods: Draft["methods"], versio
     version.reference.name = `${index} ${version.original}`;
     return [version.reference.name, version];
   }));
-  const find = (name: string): Type => (byTemporaryName.get(name)?.definition ?? plain.types[name]!).type;
-  const before = namesIn(plain.methods, (name) => plain.types[name]!.type);
-  const after = namesIn(methods, find);
+  const find = (name: string): Definition => byTemporaryName.get(name)?.definition ?? plain.types[name]!;
+  const before = definitionsReached(Object.values(plain.methods).flatMap(typesOfMethod), (name) => plain.types[name]!);
+  const after = definitionsReached(Object.values(methods).flatMap(typesOfMethod), find);
   const types: { [name: string]: Definition } = {};
   for (const [name, definition] of Object.entries(plain.types)) {
     if (after.has(name) || !before.has(name)) types[name] = definition;
@@ -41,18 +48,4 @@ export function nameTypeVersions(plain: Draft, methods: Draft["methods"], versio
     types[free] = definition;
   }
   return types;
-}
-
-/** The names of all types that methods refer to, directly or not. */
-function namesIn(methods: Draft["methods"], find: (name: string) => Type): Set<string> {
-  const names = new Set<string>();
-  const pending = Object.values(methods).flatMap(({ params, result }) => [result, ...params.map(({ type }) => type)]);
-  for (let type = pending.pop(); type !== undefined; type = pending.pop()) {
-    if (type.kind !== "ref") pending.push(...partsOf(type));
-    else if (!names.has(type.name)) {
-      names.add(type.name);
-      pending.push(find(type.name));
-    }
-  }
-  return names;
 }
