@@ -1,15 +1,16 @@
 import { assert, type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { type Claim, claimName } from "../../host/home/mod.ts";
-import type { Handler, ServerStats } from "../../rpc/mod.ts";
+import type { Handler } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type RunningService, serve } from "../server/mod.ts";
-import type { CallTotals } from "../../net/wire/mod.ts";
 import type { Role, RoleHost } from "./role_interface.ts";
 
 /** How long calls in flight may take after a role has stopped. */
 const DRAIN_MS_MAX = 2 * SECOND;
 
 type Part = { readonly [method: string]: Handler["fn"] } & { readonly overrides?: readonly string[] };
+
+type HostedRole = RunningService & { end(lost: CellError | undefined): Promise<void> };
 
 /** The options of `hostRole`. */
 export interface HostOptions {
@@ -59,7 +60,7 @@ export async function hostRole(role: Role, options: HostOptions): Promise<Runnin
         onLost: end,
         onDraining: () => role.draining?.(),
       });
-      started.resolve(new HostedRole(role, service));
+      started.resolve(hostedRole(role, service));
     } catch (error) {
       await role.stop();
       await role.drained?.();
@@ -73,82 +74,39 @@ export async function hostRole(role: Role, options: HostOptions): Promise<Runnin
   return await started.promise;
 }
 
-/** A running role. It stops the role before it drains the service. */
-class HostedRole implements RunningService {
-  readonly stopped: Promise<void>;
-  readonly #stopped = Promise.withResolvers<void>();
-  #lost: CellError | undefined;
-  #ending: Promise<void> | undefined;
-
-  constructor(private readonly role: Role, private readonly service: RunningService) {
-    this.stopped = this.#stopped.promise;
-  }
-
-  get name(): string {
-    return this.service.name;
-  }
-
-  get instance(): string {
-    return this.service.instance;
-  }
-
-  get schema(): Schema {
-    return this.service.schema;
-  }
-
-  get socket(): string {
-    return this.service.socket;
-  }
-
-  get inFlight(): number {
-    return this.service.inFlight;
-  }
-
-  get lost(): CellError | undefined {
-    return this.#lost;
-  }
-
-  stats(): ServerStats {
-    return this.service.stats();
-  }
-
-  reconnectSocketClients(why: string): void {
-    this.service.reconnectSocketClients(why);
-  }
-
-  takeCallsByNode(): Map<string, number> {
-    return this.service.takeCallsByNode();
-  }
-
-  totals(): CallTotals {
-    return this.service.totals();
-  }
-
-  get drainTimeoutMs(): number {
-    return this.service.drainTimeoutMs;
-  }
-
-  drain(graceMs = DRAIN_MS_MAX): Promise<void> {
-    return this.#ending ??= this.#end(graceMs);
-  }
-
-  end(lost: CellError | undefined): Promise<void> {
-    if (this.#ending === undefined) this.#lost = lost;
-    return this.drain();
-  }
-
-  async #end(graceMs: number): Promise<void> {
+/** Returns the running role, which stops the role before it drains the service. */
+function hostedRole(role: Role, service: RunningService): HostedRole {
+  const stopped = Promise.withResolvers<void>();
+  let lost: CellError | undefined;
+  let ending: Promise<void> | undefined;
+  const stop = async (graceMs: number): Promise<void> => {
     try {
-      await this.role.stop(this.#lost);
+      await role.stop(lost);
     } finally {
-      await this.service.drain(graceMs);
+      await service.drain(graceMs);
       try {
-        await this.role.drained?.();
+        await role.drained?.();
       } finally {
-        this.#stopped.resolve();
+        stopped.resolve();
       }
     }
-  }
+  };
+  const drain = (graceMs = DRAIN_MS_MAX): Promise<void> => ending ??= stop(graceMs);
+  return {
+    ...service,
+    drain,
+    stopped: stopped.promise,
+    end(error) {
+      if (ending === undefined) lost = error;
+      return drain();
+    },
+    get inFlight() {
+      return service.inFlight;
+    },
+    get lost() {
+      return lost;
+    },
+  };
 }
 
 /**

@@ -167,7 +167,26 @@ export async function serve(
   const who = { service: claim.name, instance: claim.instance };
   const announcer = clusters &&
     new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters], log);
-  return new Served({ schema, claim, server, listen, listener, presence, announcer, tracer, log, options });
+  const life = new ServiceLife({ claim, server, listen, listener, presence, announcer, tracer, log, options });
+  return {
+    name: claim.name,
+    instance: claim.instance,
+    socket: claim.socket,
+    schema,
+    drainTimeoutMs: options.drainTimeoutMs ?? DRAIN_GRACE_MS,
+    stats: () => server.stats(),
+    totals: () => server.totals(),
+    takeCallsByNode: () => server.takeCallsByNode(),
+    reconnectSocketClients: (why) => server.reconnectSocketClients(why),
+    drain: (graceMs, mayGoOn) => life.drain(graceMs, mayGoOn),
+    stopped: life.stopped,
+    get inFlight() {
+      return server.stats().inFlight;
+    },
+    get lost() {
+      return life.lost;
+    },
+  };
 }
 
 /** Adds a program's report to the advice. In maintenance the weight is 0, which callers of every version avoid. */
@@ -196,7 +215,6 @@ function presenceOf(
 
 /** The components of a running service. */
 interface Parts {
-  readonly schema: Schema;
   readonly claim: Claim;
   readonly server: RpcServer;
   readonly listen: () => Promise<Listener>;
@@ -208,22 +226,20 @@ interface Parts {
   readonly options: ServeOptions;
 }
 
-class Served implements RunningService {
-  readonly stopped: Promise<void>;
-  readonly #resolveStopped: () => void;
+/** Keeps a service reachable under its name, and ends it in order. */
+class ServiceLife {
+  readonly #stopped = Promise.withResolvers<void>();
+  readonly stopped = this.#stopped.promise;
   readonly #stopLoggingErrors: () => void;
   readonly #nameWatcher: ClaimMonitor;
   /** The local listener. It is replaced if its socket file is removed. */
   #listener: Listener | undefined;
   #listening: Promise<void> = Promise.resolve();
-  #lost: CellError | undefined;
+  lost: CellError | undefined;
   #draining: Promise<void> | undefined;
 
   constructor(private readonly parts: Parts) {
     const { claim, listener, log, options: { needs = [], onLost } } = parts;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.stopped = promise;
-    this.#resolveStopped = resolve;
     this.#stopLoggingErrors = logUncaughtErrors(log);
     this.#listener = listener;
     this.#nameWatcher = new ClaimMonitor({
@@ -235,53 +251,11 @@ class Served implements RunningService {
     });
   }
 
-  get schema(): Schema {
-    return this.parts.schema;
-  }
-
-  get name(): string {
-    return this.parts.claim.name;
-  }
-
-  get instance(): string {
-    return this.parts.claim.instance;
-  }
-
-  get socket(): string {
-    return this.parts.claim.socket;
-  }
-
-  get lost(): CellError | undefined {
-    return this.#lost;
-  }
-
-  get inFlight(): number {
-    return this.parts.server.stats().inFlight;
-  }
-
-  stats(): ServerStats {
-    return this.parts.server.stats();
-  }
-
-  reconnectSocketClients(why: string): void {
-    this.parts.server.reconnectSocketClients(why);
-  }
-
-  takeCallsByNode(): Map<string, number> {
-    return this.parts.server.takeCallsByNode();
-  }
-
-  totals(): CallTotals {
-    return this.parts.server.totals();
-  }
-
-  get drainTimeoutMs(): number {
-    return this.parts.options.drainTimeoutMs ?? DRAIN_GRACE_MS;
-  }
-
-  drain(graceMs = this.drainTimeoutMs, mayGoOn?: () => Promise<boolean>): Promise<void> {
-    this.#draining ??= this.#stop(graceMs, mayGoOn);
-    return this.#draining;
+  drain(
+    graceMs = this.parts.options.drainTimeoutMs ?? DRAIN_GRACE_MS,
+    mayGoOn?: () => Promise<boolean>,
+  ): Promise<void> {
+    return this.#draining ??= this.#stop(graceMs, mayGoOn);
   }
 
   #listenAgain(): Promise<void> {
@@ -294,7 +268,7 @@ class Served implements RunningService {
   }
 
   #lose(error: CellError): void {
-    this.#lost = error;
+    this.lost = error;
     this.parts.log(`error: ${error.message}; it finishes its calls and ends`);
     void this.drain();
   }
@@ -319,6 +293,6 @@ class Served implements RunningService {
     await this.parts.options.program?.stop();
     unmark();
     this.#stopLoggingErrors();
-    this.#resolveStopped();
+    this.#stopped.resolve();
   }
 }
