@@ -169,7 +169,7 @@ test("a dropped event that waited for a retry frees its key", () => {
   for (let count = 0; count < 3; count++) world.publish("a", "k");
   world.pass(100);
   const { agent, disk } = world.node("a");
-  expect(["event-1", "event-0", "event-0"].map((id) => agent!.core.drop(id).length)).toEqual([1, 1, 0]);
+  expect(["event-1", "event-0", "event-0"].map((id) => agent!.core.tracker.drop(id).length)).toEqual([1, 1, 0]);
   for (const id of ["event-0", "event-1"]) world.done.add(`found s.handle ${id}`);
   world.settle();
   expect([started(world), disk.dead]).toEqual([[0, 2], []]);
@@ -180,7 +180,7 @@ test("publishing fails, retryably, while 100,000 events or 1 GiB wait", () => {
     const { core } = new SimulatedCluster(1, ["a"]).node("a").agent!;
     const jobs: NewEvent["jobs"] = [{ handler: "found s.handle", key: null, keyRule: "" }];
     let count = 0;
-    const add = () => core.publish({ id: `${count}`, publishedAtMs: 0, payload, jobs, isRevived: false }, () => {});
+    const add = () => core.tracker.add({ id: `${count}`, publishedAtMs: 0, payload, jobs, isRevived: false }, () => {});
     expect(() => {
       for (; count <= WAITING_EVENTS_MAX; count++) add();
     }).toThrow(expect.objectContaining({ code: "RESOURCE_EXHAUSTED", retryable: true }));
@@ -219,7 +219,7 @@ test("an unwritten event counts as queued only after a write that has succeeded"
   const node = world.node("a");
   const queued = [false, true, false, false].map((isFull) => {
     node.disk.isFull = isFull;
-    const handlers = node.agent!.core.queuedHandlers(world.publish("a", "k").id);
+    const handlers = node.agent!.core.tracker.queuedHandlers(world.publish("a", "k").id);
     world.pass(100);
     return handlers;
   });
@@ -230,7 +230,7 @@ test("an unwritten event with a key does not count as queued", () => {
   const world = oneNode({}, { shardBy: "key" });
   world.publish("a", "k");
   world.pass(100);
-  expect(world.node("a").agent!.core.queuedHandlers(world.publish("a", "k").id)).toEqual([]);
+  expect(world.node("a").agent!.core.tracker.queuedHandlers(world.publish("a", "k").id)).toEqual([]);
 });
 
 test("a sleeping service is woken on one node, and events wait for a node that is down", () => {

@@ -1,4 +1,4 @@
-import { type CellError, hashText } from "../../base/mod.ts";
+import { hashText } from "../../base/mod.ts";
 import { eventKey, isForHandler, keyRuleOf } from "../../schema/mod.ts";
 import type { Job } from "./backlog.ts";
 import { type Demand, demandOf } from "./demand.ts";
@@ -44,7 +44,8 @@ export class EventCore {
   readonly #locks: ShardLocks;
   readonly #slow: SlowConsumerRebalancer;
   readonly #deliveryQueue: InboundDeliveryQueue;
-  readonly #tracker: JobTracker;
+  /** The events that this node stores, with their jobs. After a change, call `advance`. */
+  readonly tracker: JobTracker;
   readonly #dispatcher: Dispatcher;
   /** The messages of the channel from this node to itself. */
   #loopback: (() => void)[] = [];
@@ -72,55 +73,15 @@ export class EventCore {
     this.#locks = new ShardLocks(host);
     this.#slow = new SlowConsumerRebalancer(host, registry, this.#channels);
     this.#deliveryQueue = new InboundDeliveryQueue(host, registry, this.#channels, this.#locks, this.#slow);
-    this.#tracker = new JobTracker(host, stored);
-    this.#dispatcher = new Dispatcher(host, registry, this.#channels, this.#tracker);
+    this.tracker = new JobTracker(host, stored);
+    this.#dispatcher = new Dispatcher(host, registry, this.#channels, this.tracker);
   }
 
   /** The monotonic time at which to call `advance` next; Infinity while the node is idle. */
   get nextDueMs(): number {
-    const isQuiet = this.#channels.isEmpty && this.#tracker.backlogs.size === 0 &&
+    const isQuiet = this.#channels.isEmpty && this.tracker.backlogs.size === 0 &&
       this.#deliveryQueue.sources.length === 0;
-    return isQuiet && !this.#slow.isWatching ? Infinity : Math.min(this.#tickDueMs, this.#tracker.nextDueMs);
-  }
-
-  /** See `JobTracker.add`. */
-  publish(event: NewEvent, then: (error?: CellError) => void): void {
-    this.#tracker.add(event, then);
-  }
-
-  /** See `JobTracker.restore`. */
-  restore(stored: Iterable<WaitingEvent>): void {
-    this.#tracker.restore(stored);
-  }
-
-  /** See `JobTracker.has`. */
-  has(id: string): boolean {
-    return this.#tracker.has(id);
-  }
-
-  /** See `JobTracker.queuedHandlers`. */
-  queuedHandlers(id: string): string[] {
-    return this.#tracker.queuedHandlers(id);
-  }
-
-  /** See `JobTracker.drop`. */
-  drop(id: string): string[] {
-    return this.#tracker.drop(id);
-  }
-
-  /** See `JobTracker.release`. */
-  release(job: Job): void {
-    this.#tracker.release(job);
-  }
-
-  /** See `JobTracker.moveToBundles`. */
-  moveToBundles(job: Job, peer: string): void {
-    this.#tracker.moveToBundles(job, peer);
-  }
-
-  /** See `JobTracker.holdBehindFarNodes`. */
-  holdBehindFarNodes(isBehind: (job: Job) => boolean): void {
-    this.#tracker.holdBehindFarNodes(isBehind);
+    return isQuiet && !this.#slow.isWatching ? Infinity : Math.min(this.#tickDueMs, this.tracker.nextDueMs);
   }
 
   /**
@@ -133,18 +94,16 @@ export class EventCore {
 
   /** The jobs that wait or run. */
   jobs(): Job[] {
-    return [...this.#tracker.backlogs.values()].flatMap(({ jobs }) => [...jobs]).filter(({ state }) =>
-      state !== "over"
-    );
+    return [...this.tracker.backlogs.values()].flatMap(({ jobs }) => [...jobs]).filter(({ state }) => state !== "over");
   }
 
   /** Returns the demand for more instances, from the events stored on this node and those queued for its instances. */
   demand(): Demand[] {
-    return [...this.#tracker.backlogs.values().flatMap(demandOf), ...this.#deliveryQueue.demand()];
+    return [...this.tracker.backlogs.values().flatMap(demandOf), ...this.#deliveryQueue.demand()];
   }
 
   counts(): BacklogCounts[] {
-    return [...this.#tracker.backlogs.values()].map(({ handler, jobs }) => {
+    return [...this.tracker.backlogs.values()].map(({ handler, jobs }) => {
       let waiting = 0;
       let running = 0;
       let oldestAtMs = Infinity;
@@ -212,7 +171,7 @@ export class EventCore {
   /** Runs the due timers and retries, sends the ready jobs to instances, and starts the queued deliveries. */
   advance(): void {
     if (this.outer.steadyMs() >= this.#tickDueMs) this.#tick();
-    this.#tracker.resumeDue();
+    this.tracker.resumeDue();
     if (this.#deliveryQueue.isReportStale) this.#deliveryQueue.report();
     do {
       this.#hearLoopback();

@@ -203,7 +203,7 @@ test.each([
   world.deploy(["a"], "s", { shardBy: "key" });
   const [, dropped] = ["x", "z", "y"].map((key) => world.publish("a", key));
   world.pass(SECOND / 4);
-  expect(world.node("a").agent!.core.drop(dropped!.id)).toHaveLength(1);
+  expect(world.node("a").agent!.core.tracker.drop(dropped!.id)).toHaveLength(1);
   dropped!.state = "refused";
   world.pass(SECOND / 4);
   if (isRestarted) {

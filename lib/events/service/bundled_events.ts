@@ -149,7 +149,7 @@ export class BundledEvents {
         for (const job of this.#jobsFor(peer, reaches)) {
           this.#moving.push({ job, peer });
           this.#remember(job, peer);
-          hub.tell((core) => core.moveToBundles(job, peer));
+          hub.tell((core) => core.tracker.moveToBundles(job, peer));
         }
         await hub.store.flushed();
         await this.#count();
@@ -296,7 +296,7 @@ export class BundledEvents {
       this.#ids = new Set(ids);
       this.#farKeys = new FarKeys(keys);
       for (const { job, peer } of this.#moving) this.#remember(job, peer);
-      hub.tell((core) => core.holdBehindFarNodes((job) => this.peersAheadOf(job).length > 0));
+      hub.tell((core) => core.tracker.holdBehindFarNodes((job) => this.peersAheadOf(job).length > 0));
     }
     this.#isLoaded = true;
   }

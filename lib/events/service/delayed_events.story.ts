@@ -125,7 +125,7 @@ test("a replay does not repeat an event that was handled while its publisher was
   await ann.publish("once", JOURNALLED);
   await ann.untilDelayed();
   await ann.hub.store.flushed();
-  ann.hub.tell((core) => [...core.jobs()].forEach((job) => core.release(job)));
+  ann.hub.tell((core) => [...core.jobs()].forEach((job) => core.tracker.release(job)));
   await ann.hub.store.flushed();
   await ann.publish("once", REPLAYED);
   await ann.untilDelayed();

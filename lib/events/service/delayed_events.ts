@@ -78,7 +78,7 @@ export class DelayedEvents {
         this.hub.store.assertRoomForDead();
         const origin = { publishedAtMs, publisher, hasCopies: journal !== undefined, isNew: !isReplay };
         const row = { ...event, ...origin, handlers: handlers.join() };
-        if (!this.hub.core.has(one.id)) rows.push(row);
+        if (!this.hub.core.tracker.has(one.id)) rows.push(row);
         return { handlers: handlers.map((id) => handlerParts(id).handler), error: null };
       } catch (error) {
         return refusal(one, toCellError(error));

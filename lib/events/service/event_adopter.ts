@@ -48,7 +48,7 @@ export class EventAdopter {
       const jobs = event.jobs.filter(({ handler }) => !own.some(({ backlog }) => backlog.handler === handler));
       // Mark an event whose id was already seen as revived, so that it is not dropped as a duplicate. A retried dead
       // letter has the same id as the event's jobs for other handlers.
-      const isRevived = !ids.delete(event.id) || this.hub.core.has(event.id);
+      const isRevived = !ids.delete(event.id) || this.hub.core.tracker.has(event.id);
       return jobs.length === 0 ? [] : [{ ...event, jobs, isRevived, isAdopted: true }];
     }));
     // Flush before acknowledging: a job that was skipped as a duplicate may not be on disk yet.

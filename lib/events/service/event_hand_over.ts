@@ -224,7 +224,7 @@ export class EventHandOver {
       const id = Bun.SHA256.hash([this.#epoch, ...names].join(), "hex");
       for (const { backlog } of sent) this.#split.add(backlog.handler);
       await this.#send(node, "adopt", { id, events, remaining: events.length });
-      this.hub.tell((core) => sent.forEach((job) => core.release(job)));
+      this.hub.tell((core) => sent.forEach((job) => core.tracker.release(job)));
       yield* sent;
     }
   }

@@ -76,7 +76,8 @@ export class EventHub implements HubParts {
       log,
       // Search the jobs too, because `EventCore.has` does not find retried dead letters.
       has: (id) =>
-        this.#core.has(id) || this.bundled.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
+        this.#core.tracker.has(id) || this.bundled.has(id) ||
+        [...this.#core.jobs()].some(({ event }) => event.id === id),
       pidOf: (instance) => this.#handlers.pidOf(instance),
       add: (event) => this.add(event),
     });
@@ -88,7 +89,7 @@ export class EventHub implements HubParts {
   static async open(options: EventHubOptions): Promise<EventHub> {
     const hub = new EventHub(options);
     const stored = await hub.store.load((late) => {
-      hub.tell((core) => core.restore(late));
+      hub.tell((core) => core.tracker.restore(late));
       void hub.bundled.load().then(() => hub.bundled.refresh());
     });
     hub.#core = new EventCore(hub.#host(), hub.syncer.registry, stored);
@@ -150,7 +151,7 @@ export class EventHub implements HubParts {
     return new Promise((resolve, reject) => {
       if (this.#ending.signal.aborted) throw new CellError("UNAVAILABLE", "the nucleus is going down");
       this.store.assertHeadroom();
-      this.tell((core) => core.publish(event, (error) => (error === undefined ? resolve() : reject(error))));
+      this.tell((core) => core.tracker.add(event, (error) => (error === undefined ? resolve() : reject(error))));
     });
   }
 

@@ -84,7 +84,7 @@ export class EventsService implements EventsApi {
   async queuedHandlers(ids: string[]): Promise<string[][]> {
     // An earlier call of `publishEvents` waits for the same promise, and so goes on first.
     await this.#inform();
-    return ids.map((id) => this.hub.core.queuedHandlers(id).map((handler) => handlerParts(handler).handler));
+    return ids.map((id) => this.hub.core.tracker.queuedHandlers(id).map((handler) => handlerParts(handler).handler));
   }
 
   async delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
@@ -123,7 +123,7 @@ export class EventsService implements EventsApi {
   }
 
   async waitingEvents(ids: string[]): Promise<string[]> {
-    const isWaiting = (id: string): boolean => this.hub.core.has(id) || this.hub.bundled.has(id);
+    const isWaiting = (id: string): boolean => this.hub.core.tracker.has(id) || this.hub.bundled.has(id);
     // Ask again after the database query, because a delayed event may have become due and moved into the core meanwhile.
     const delayed = new Set(await this.hub.store.delayed("among", ids.filter((id) => !isWaiting(id))));
     return ids.filter((id) => delayed.has(id) || isWaiting(id));

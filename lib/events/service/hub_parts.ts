@@ -7,7 +7,9 @@ export interface HubParts {
   readonly store: EventStore;
   readonly syncer: HandlerSyncer;
   /** The core's queries. Changes go through `tell`. */
-  readonly core: Pick<EventCore, "counts" | "demand" | "has" | "jobs" | "queuedHandlers">;
+  readonly core: Pick<EventCore, "counts" | "demand" | "jobs"> & {
+    readonly tracker: Pick<EventCore["tracker"], "has" | "queuedHandlers">;
+  };
   add(event: NewEvent): Promise<void>;
   addAll(events: readonly NewEvent[]): Promise<void>;
   tell(action: (core: EventCore) => void): void;

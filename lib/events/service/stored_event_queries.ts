@@ -119,7 +119,7 @@ export class StoredEventQueries implements Answers {
     let handlers = await this.hub.store.drop(id);
     if (handlers.length === 0) handlers = await this.hub.delayed.drop(id);
     if (handlers.length === 0) {
-      this.hub.tell((core) => handlers = core.drop(id));
+      this.hub.tell((core) => handlers = core.tracker.drop(id));
       handlers = [...handlers, ...await this.hub.bundled.drop(id)];
     }
     if (handlers.length > 0) this.hub.schedules.onDropped(id);
@@ -137,7 +137,7 @@ export class StoredEventQueries implements Answers {
     const isMeant = (id: string): boolean => services.includes(handlerParts(id).handler.split(".")[0]!);
     let count = await hub.delayed.dropNamed(delayed);
     const jobs = hub.core.jobs().filter(({ backlog }) => isMeant(backlog.handler));
-    hub.tell((core) => jobs.forEach((job) => core.release(job)));
+    hub.tell((core) => jobs.forEach((job) => core.tracker.release(job)));
     count += await hub.bundled.purge(isMeant);
     await hub.store.flushed();
     for (const { handler } of await hub.store.deadCounts()) {

@@ -79,7 +79,7 @@ class Node {
   async finishAll(): Promise<string[]> {
     const job = this.hub.core.jobs().find(({ state }) => state === "ready");
     if (job === undefined) return [];
-    this.hub.tell((core) => core.release(job));
+    this.hub.tell((core) => core.tracker.release(job));
     await this.hub.store.flushed();
     return [job.event.id, ...await this.finishAll()];
   }
@@ -128,7 +128,7 @@ test.each([[60, ["k2"]], [700, ["k1", "k2"]]])(
       pages.push(await ann.finishAll());
       now.mockImplementation(() => realNow() + seconds * SECOND);
       if (pages.length === 1) await bob.publish(["j2"]);
-      else bob.hub.tell((core) => core.release(running));
+      else bob.hub.tell((core) => core.tracker.release(running));
     };
     expect((await bob.hub.handOver.run()).problem).toBeNull();
     expect([pages[0], pages.flat().filter((id) => id[0] === "k")]).toEqual([["j1"], [...expected]]);
@@ -147,7 +147,7 @@ test("after a lost answer a drained node holds the rest back and tries again, an
   expect((await Array.fromAsync(bob.stored.handOverEvents()))[0]!.problem).toContain("the answer is lost");
   expect(setPaused).toHaveBeenLastCalledWith(new Set([BOOK]));
   expect(await ann.finishAll()).toEqual(["k1", "k2"]);
-  bob.afterPage = () => ann.hub.core.has("k3") && lastPage.resolve();
+  bob.afterPage = () => ann.hub.core.tracker.has("k3") && lastPage.resolve();
   retry.resolve(true);
   await lastPage.promise;
   await bob.hub.handOver.run();

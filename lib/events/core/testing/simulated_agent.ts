@@ -48,7 +48,7 @@ export class SimulatedAgent {
     const whenStored = (error?: CellError): void => void (this.#step() && then(error));
     const publishedAtMs = this.world.now;
     if (jobs.length > 0) {
-      this.core.publish({ id, publishedAtMs, payload: new Uint8Array(), jobs, isRevived: false }, whenStored);
+      this.core.tracker.add({ id, publishedAtMs, payload: new Uint8Array(), jobs, isRevived: false }, whenStored);
     }
     this.after(0, () => {});
     return jobs.map(({ handler }) => handler);

@@ -115,7 +115,7 @@ export class TestNode {
   async run(): Promise<string[]> {
     const [first] = this.hub.core.jobs()[0]?.backlog.firsts() ?? [];
     if (first === undefined) return [];
-    this.hub.tell((core) => core.release(first[1]));
+    this.hub.tell((core) => core.tracker.release(first[1]));
     await this.hub.store.flushed();
     return [first[1].event.id, ...await this.run()];
   }
