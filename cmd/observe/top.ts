@@ -1,4 +1,4 @@
-import { SECOND, UsageError } from "../../lib/base/mod.ts";
+import { EventQueue, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   readProcesses,
@@ -10,7 +10,6 @@ import {
 } from "../../lib/service/inspect/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { EventQueue } from "../terminal/event_queue.ts";
 import { isListed, parseObservedName } from "../options/service_name.ts";
 import { keysIn } from "../terminal/key_presses.ts";
 import { printLines } from "../terminal/stdout.ts";

@@ -1,6 +1,5 @@
-import { jsonText } from "../../lib/base/mod.ts";
+import { EventQueue, jsonText } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
-import { EventQueue } from "./event_queue.ts";
 import { keysIn } from "./key_presses.ts";
 import { StreamOutput } from "./stdout.ts";
 import { hasCursor, isTerminal, STDOUT } from "./tty.ts";

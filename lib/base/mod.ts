@@ -42,6 +42,7 @@ export { onNode, onOption } from "./node_phrases.ts";
 export { periodicYield, YIELD_INTERVAL_MS } from "./periodic_yield.ts";
 export * from "./stop_budget.ts";
 export { SPARED_MS_MAX } from "./spared_time.ts";
+export { EventQueue } from "./event_queue.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";

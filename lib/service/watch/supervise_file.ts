@@ -1,4 +1,4 @@
-import { SECOND, toCellError } from "../../base/mod.ts";
+import { EventQueue, SECOND, toCellError } from "../../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName } from "../../host/home/mod.ts";
 import { expansionFileOf, isExpansionFile } from "../../schema/typescript/mod.ts";
 import { readSourceSchema, resolveSourceFile, scanImports } from "../loader/mod.ts";
@@ -45,8 +45,7 @@ export async function superviseFile(file: string, options: SuperviseOptions): Pr
 type Event = "change" | "exit" | keyof typeof SIGNAL_NUMBERS;
 
 class Supervisor {
-  readonly #events: Event[] = [];
-  #wake: (() => void) | undefined;
+  readonly #events = new EventQueue<Event>();
   #child: Bun.Subprocess | undefined;
 
   constructor(
@@ -66,7 +65,7 @@ class Supervisor {
       watcher.watch([this.file]);
       await this.#renew(watcher);
       for (;;) {
-        const event = await this.#next();
+        const event = await this.#events.next();
         if (event === "exit") this.#reportExit();
         else if (event === "change") {
           log(`${name}: changed`);
@@ -179,7 +178,7 @@ class Supervisor {
     child.kill("SIGTERM");
     const ended = child.exited.then(() => "ended" as const);
     for (;;) {
-      const event = await Promise.race([ended, this.#next()]);
+      const event = await Promise.race([ended, this.#events.next()]);
       if (event === "ended") return child.exitCode ?? SIGNAL_EXIT_BASE + SIGNAL_NUMBERS[signal];
       if (event === "SIGTERM" || event === "SIGINT") child.kill("SIGKILL");
     }
@@ -187,17 +186,7 @@ class Supervisor {
 
   #emit(event: Event): void {
     // Changes that pile up while one is handled are one change.
-    if (event === "change" && this.#events.includes("change")) return;
+    if (event === "change" && this.#events.has("change")) return;
     this.#events.push(event);
-    this.#wake?.();
-  }
-
-  async #next(): Promise<Event> {
-    while (this.#events.length === 0) {
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-    return this.#events.shift()!;
   }
 }

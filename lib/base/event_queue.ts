@@ -9,6 +9,11 @@ export class EventQueue<Event> {
     this.#wake?.();
   }
 
+  /** Whether `event` is waiting. */
+  has(event: Event): boolean {
+    return this.#waiting.includes(event);
+  }
+
   /** Resolves to the next event. */
   async next(): Promise<Event> {
     for (;;) {
