@@ -10,7 +10,7 @@ import {
   parseForeignName,
   resolveOpen,
 } from "../federation/mod.ts";
-import { LocalDirectory, NATIVE_ACCESS } from "./local_directory.ts";
+import { MachineDirectory, NATIVE_ACCESS } from "./local_directory.ts";
 import {
   type CertificateSubject,
   ClusterDirectory,
@@ -35,7 +35,7 @@ export function chooseDirectory(service: string, transport: TransportChoice, who
     const dht = new ServiceClient(DHT_SERVICE, chooseDirectory(DHT_SERVICE, "auto", who), { transport: "auto" });
     return new FederatedDirectory(foreign, dht, new NetworkDialer(localAgent(), who));
   }
-  const local = new LocalDirectory(activateService);
+  const local = new MachineDirectory(NATIVE_ACCESS, activateService);
   if (service === NUCLEUS || ownNetwork() === "none") return local;
   const isLocalTransport = transport === "uds" || transport === "shm";
   if (ownNetwork() === "cluster") return new BridgedDirectory(NATIVE_ACCESS, undefined, isLocalTransport);

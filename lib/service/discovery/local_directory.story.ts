@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from "bun:test";
 import { utimesSync } from "node:fs";
-import { LocalDirectory } from "./local_directory.ts";
+import { MachineDirectory, NATIVE_ACCESS } from "./local_directory.ts";
 import { runDirectory } from "../../host/home/home_paths.ts";
 import { InstanceProcesses, TestHome } from "../testing/mod.ts";
 
@@ -15,7 +15,7 @@ function settle(): void {
 test("an instance that has crashed is listed until somebody connects to it, and not after that", async () => {
   await using home = new TestHome();
   const [crashed] = await Promise.all([1, 2].map((number) => processes.start(home, { name: "shop", number })));
-  const directory = new LocalDirectory();
+  const directory = new MachineDirectory(NATIVE_ACCESS);
   settle();
   const before = await directory.list("shop");
   expect(before.map(({ id }) => id)).toEqual(["shop@1", "shop@2"]);
@@ -33,7 +33,7 @@ test("an instance that has crashed is listed until somebody connects to it, and 
 test("an instance that takes a crashed one's place is listed as what it is", async () => {
   await using home = new TestHome();
   const crashed = await processes.start(home, { name: "shop", number: 1 });
-  const directory = new LocalDirectory();
+  const directory = new MachineDirectory(NATIVE_ACCESS);
   settle();
   expect(await directory.list("shop")).toMatchObject([{ id: "shop@1", release: 1 }]);
   crashed.kill("SIGKILL");

@@ -126,13 +126,6 @@ export class MachineDirectory implements Directory {
   }
 }
 
-/** The `MachineDirectory` of the Cell binary. */
-export class LocalDirectory extends MachineDirectory {
-  constructor(activate?: Activate) {
-    super(NATIVE_ACCESS, activate);
-  }
-}
-
 function endpointOf(access: MachineAccess, owner: NameOwner): Endpoint {
   return {
     id: owner.instance,

@@ -5,7 +5,7 @@ import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { type Claim, claimInstance, claimName } from "../../host/home/mod.ts";
-import { LocalDirectory } from "./local_directory.ts";
+import { MachineDirectory, NATIVE_ACCESS } from "./local_directory.ts";
 import { connectService, openService } from "../client/connect_service.ts";
 import { serveHandlers, serveInstance, TestHome } from "../testing/mod.ts";
 
@@ -209,7 +209,7 @@ test("where something was deployed and no agent runs, the error says how to brin
 
 test("a directory lists who accepts connections, with what they run", async () => {
   await using home = new TestHome();
-  const directory = new LocalDirectory();
+  const directory = new MachineDirectory(NATIVE_ACCESS);
   expect(await directory.list("hello")).toEqual([]);
   const second = await serveInstance(home, { name: "hello", number: 2, release: 4 }, HELLO);
   await claimInstance("hello", 1, { species: second.schema.species, release: 4 });
