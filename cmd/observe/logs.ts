@@ -21,7 +21,7 @@ import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
 import { isTerminal, STDOUT } from "../terminal/tty.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { assertNotAway, connectToAgent, otherNodesWith } from "../../lib/service/agent_client/mod.ts";
 import { agentLines } from "./merged_logs/agent_lines.ts";
 import type { NodeLine } from "./merged_logs/line_order.ts";
 import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
@@ -165,7 +165,7 @@ async function printMerged(
       const name = query.instance === undefined ? query.service : `${query.service}@${query.instance}`;
       const text = `no node that answers has a log of ${name}`;
       const isKnown = query.instance === undefined && (!all || loggedServices().includes(query.service));
-      if (!query.follow) await (await import("../../lib/service/agent_client/mod.ts")).assertNotAway(query.service);
+      if (!query.follow) await assertNotAway(query.service);
       if (!query.follow && !isKnown) throw new CellError("NOT_FOUND", text);
       say(`note: ${text} yet`);
     }
@@ -184,7 +184,6 @@ async function nothingLogged(service: string): Promise<void> {
   const bare = own.find(({ number }) => number === undefined && service !== NUCLEUS);
   if (bare !== undefined) return say(`${service} prints into the terminal that runs it (pid ${bare.pid ?? "unknown"})`);
   if (own.length > 0) return say(`${service} has printed nothing yet`);
-  const { assertNotAway, otherNodesWith } = await import("../../lib/service/agent_client/mod.ts");
   const elsewhere = await otherNodesWith(service);
   if (elsewhere.length > 0) {
     const commands = abridged(elsewhere.map((node) => `cell logs ${node}/${service}`), NODES_SHOWN_MAX).join(", ");

@@ -20,6 +20,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { snapshotGaps, unansweredLines } from "./unanswered_nodes.ts";
+import { assertNotAway, otherNodesWith, runsOn } from "../../lib/service/agent_client/mod.ts";
 
 /** One service, the services of an application, or undefined for all. */
 type Selection = string | readonly string[] | undefined;
@@ -95,7 +96,6 @@ async function listCluster(
   reportGaps(unanswered);
   if (typeof service === "string" && shown.length === 0 && idle.length === 0 && unanswered.length === 0) {
     const names = [...services.map(({ name }) => name), ...processes.map((process) => process.service)];
-    const { assertNotAway } = await import("../../lib/service/agent_client/mod.ts");
     await assertNotAway(service);
     const near = didYouMean(service, new Set(names));
     throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed in the cluster.${near}`);
@@ -131,7 +131,6 @@ async function assertKnown(service: string, { processes, node }: Snapshot): Prom
   const deployed = node?.services.map(({ name }) => name) ?? [];
   if (deployed.includes(service)) return;
   const near = didYouMean(service, new Set([...deployed, ...processes.map((process) => process.service)]));
-  const { assertNotAway, otherNodesWith, runsOn } = await import("../../lib/service/agent_client/mod.ts");
   const elsewhere = node === null ? [] : await otherNodesWith(service);
   if (node !== null && elsewhere.length === 0) await assertNotAway(service);
   const advice = elsewhere.length === 0 ? near : runsOn(elsewhere, "--all");

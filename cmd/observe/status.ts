@@ -52,16 +52,8 @@ export function command(): AnyCommand {
       await using agent = await connectToAgent({ node: on });
       if (all) return await showFleet(agent, json);
       const status = await shownNodeStatus(ofStage(await agent.status()), () => keptOrWarn(agent));
-      const ports = await listedPorts(agent);
-      const backup = await askBackup(agent, reportGaps);
-      if (json) return await printJson({ ...status, ...ports.length > 0 && { ports }, ...backup && { backup } });
-      const style = stdoutStyle();
-      await printLines([
-        ...statusLines(status, stdoutWidth(), style),
-        ...portLines(ports),
-        ...backup ? ["", ...backupLines(backup)] : [],
-      ]);
-      if (status.services.length > 0) return;
+      await printStatus(agent, json ? status : statusLines(status, stdoutWidth(), stdoutStyle()));
+      if (json || status.services.length > 0) return;
       const kept = (await keptNames(agent)).filter(isListed);
       if (kept.length > 0) say(`nothing is deployed here; the cluster has ${nameList(kept)}: cell status --all`);
       else say("nothing is deployed; `cell deploy FILE` deploys a service");
@@ -71,20 +63,18 @@ export function command(): AnyCommand {
 async function showFleet(agent: AgentClient, json: true | undefined): Promise<void> {
   const listed = ofStage(await agent.fleet());
   const fleet = { ...listed, services: await withSpecies(agent, listed.services) };
-  const ports = await listedPorts(agent);
-  const backup = await askBackup(agent, reportGaps);
   const services = fleet.services.map((service) => ({ ...service, onlyDataOn: onlyDataOn(service) }));
-  if (json) return await printJson({ ...fleet, services, ...ports.length > 0 && { ports }, ...backup && { backup } });
-  await printLines([
-    ...fleetLines(fleet, stdoutStyle()),
-    ...portLines(ports),
-    ...backup ? ["", ...backupLines(backup)] : [],
-  ]);
-  if (fleet.services.length === 0) say("the cluster has no service; `cell deploy FILE` deploys one");
+  await printStatus(agent, json ? { ...fleet, services } : fleetLines(fleet, stdoutStyle()));
+  if (!json && fleet.services.length === 0) say("the cluster has no service; `cell deploy FILE` deploys one");
 }
 
-async function listedPorts(agent: AgentClient): Promise<PortRoute[]> {
-  return (await agent.publicPorts()).filter(({ service }) => isListed(service));
+/** Prints lines, or an object as JSON, followed by the public ports of this stage and the cluster's backup. */
+async function printStatus(agent: AgentClient, shown: object | string[]): Promise<void> {
+  const ports = (await agent.publicPorts()).filter(({ service }) => isListed(service));
+  const backup = await askBackup(agent, reportGaps);
+  await (Array.isArray(shown)
+    ? printLines([...shown, ...portLines(ports), ...backup ? ["", ...backupLines(backup)] : []])
+    : printJson({ ...shown, ...ports.length > 0 && { ports }, ...backup && { backup } }));
 }
 
 function portLines(ports: readonly PortRoute[]): string[] {
