@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { COMMAND, CommandMachine, until } from "../../test/harness/mod.ts";
 import { COMMANDS } from "./commands.ts";
+import { ESSENTIALS } from "./help.ts";
 
 const HELLO = `/** Greets whoever asks. */
 export async function greet({ name }: { name: string }) {
@@ -19,10 +20,10 @@ test("the help fits a screen of 80 by 24 and names every command; `help commands
   const all = await machine.cell(["help", "commands"]);
   expect(all).toMatchObject({ exit: 0, stderr: "" });
   expect(widthOf(all.stdout)).toBeLessThanOrEqual(80);
-  for (const { name, usage, summary, isEssential, isAlternative } of COMMANDS) {
+  for (const { name, usage, summary, isAlternative } of COMMANDS) {
     expect(all.stdout).toContain(`  ${usage} `);
     expect(all.stdout).toContain(summary);
-    if (isEssential) expect(help.stdout).toContain(summary);
+    if (ESSENTIALS.includes(name)) expect(help.stdout).toContain(summary);
     else if (isAlternative) expect(help.stdout).not.toContain(name);
     else expect(help.stdout, name).toMatch(new RegExp(`also: .*(?:,\\n.*)?\\b${name}\\b`));
   }

@@ -33,7 +33,6 @@ export type Operand =
   | "argument"
   | "reference"
   | "shell"
-  | "new"
   | "placed"
   | "discovered"
   | "token action"
@@ -48,7 +47,7 @@ export type Operand =
   | "word";
 
 /** The exports of a file that implements a command. */
-export interface CommandModule {
+interface CommandModule {
   command(program: Program): CommandUnknownOpts;
 }
 
@@ -56,18 +55,13 @@ export interface CommandModule {
 export interface CommandEntry {
   readonly name: string;
   readonly group: "Services" | "Node" | "Cluster" | "Development" | "Roles";
-  /**
-   * Gives the command its own line in `cell --help`. Other commands are only named there; `cell help commands`
-   * describes all.
-   */
-  readonly isEssential?: true;
   /** Marks an alternative form of another command, which `cell --help` omits. */
   readonly isAlternative?: true;
   /** The command and its operands, as the help shows them. */
   readonly usage: string;
   readonly summary: string;
   /** The kinds of the operands, in order. The last one repeats if `operandsRepeat` is set. */
-  readonly operands: readonly Operand[];
+  readonly operands?: readonly Operand[];
   readonly operandsRepeat?: true;
   /** The process keeps running after the action returns, until its event loop is empty. */
   readonly keepsRunning?: true;
@@ -76,11 +70,11 @@ export interface CommandEntry {
   load(): Promise<CommandModule>;
 }
 
-/** Every command but those of roles, in the order of the help. This table is all that is loaded before a command is known. */
-export const COMMANDS: readonly CommandEntry[] = [
+/** A command as the table has it. Its name is the first word of `usage`. */
+type Row = Omit<CommandEntry, "name" | "group">;
+
+const SERVICES: readonly Row[] = [
   {
-    name: "run",
-    group: "Services",
     usage: "run FILE|FOLDER",
     summary: "serve what a file exports, or run a script",
     operands: ["file"],
@@ -89,8 +83,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../run/run.ts"),
   },
   {
-    name: "call",
-    group: "Services",
     usage: "call SERVICE METHOD [ARG...]",
     summary: "call a method",
     operands: ["service", "method", "argument"],
@@ -99,9 +91,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../call/call.ts"),
   },
   {
-    name: "deploy",
-    group: "Services",
-    isEssential: true,
     usage: "deploy FILE|FOLDER",
     summary: "keep instances of a service running",
     operands: ["source"],
@@ -109,8 +98,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/deploy.ts"),
   },
   {
-    name: "ps",
-    group: "Services",
     usage: "ps [SERVICE]",
     summary: "list instances: state, calls, latency, memory",
     operands: ["service"],
@@ -118,9 +105,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../observe/ps.ts"),
   },
   {
-    name: "logs",
-    group: "Services",
-    isEssential: true,
     usage: "logs SERVICE",
     summary: "show what a service prints",
     operands: ["placed"],
@@ -128,9 +112,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../observe/logs.ts"),
   },
   {
-    name: "history",
-    group: "Services",
-    isEssential: true,
     usage: "history [SERVICE]",
     summary: "show deploys, crashes and outages over time",
     operands: ["discovered"],
@@ -138,8 +119,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../observe/history.ts"),
   },
   {
-    name: "scale",
-    group: "Services",
     usage: "scale SERVICE COUNT",
     summary: "change how many instances run",
     operands: ["deployed", "count"],
@@ -147,8 +126,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/scale.ts"),
   },
   {
-    name: "swap",
-    group: "Services",
     isAlternative: true,
     usage: "swap SERVICE FILE|FOLDER",
     summary: "another form of deploy FILE --name SERVICE",
@@ -157,8 +134,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/swap.ts"),
   },
   {
-    name: "stop",
-    group: "Services",
     usage: "stop SERVICE",
     summary: "stop all instances, keep the service deployed",
     operands: ["deployed"],
@@ -166,8 +141,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/stop.ts"),
   },
   {
-    name: "restart",
-    group: "Services",
     usage: "restart SERVICE",
     summary: "restart all instances without downtime, usually",
     operands: ["supervised"],
@@ -175,8 +148,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/restart.ts"),
   },
   {
-    name: "rm",
-    group: "Services",
     usage: "rm SERVICE",
     summary: "stop a service and remove it",
     operands: ["deployed"],
@@ -184,9 +155,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/rm.ts"),
   },
   {
-    name: "rollback",
-    group: "Services",
-    isEssential: true,
     usage: "rollback SERVICE",
     summary: "bring back an earlier release of a service",
     operands: ["deployed"],
@@ -194,8 +162,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/rollback.ts"),
   },
   {
-    name: "move",
-    group: "Services",
     usage: "move SERVICE FROM TO",
     summary: "move a service to another node",
     operands: ["kept", "node", "node"],
@@ -203,8 +169,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../deploy/move.ts"),
   },
   {
-    name: "top",
-    group: "Services",
     usage: "top [SERVICE]",
     summary: "watch the instances live",
     operands: ["service"],
@@ -212,8 +176,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../observe/top.ts"),
   },
   {
-    name: "exec",
-    group: "Services",
     usage: "exec SERVICE -- CMD",
     summary: "run a command in a service's folder and sandbox",
     operands: ["service"],
@@ -221,8 +183,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../exec/exec.ts"),
   },
   {
-    name: "forward",
-    group: "Services",
     usage: "forward SERVICE [PORT]",
     summary: "open a local port that leads to a service",
     operands: ["service", "word"],
@@ -230,9 +190,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../forward/forward.ts"),
   },
   {
-    name: "data",
-    group: "Services",
-    isEssential: true,
     usage: "data [ACTION] SERVICE",
     summary: "show, fetch and restore a service's files",
     operands: ["action"],
@@ -240,8 +197,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../data/data.ts"),
   },
   {
-    name: "domains",
-    group: "Services",
     usage: "domains [cert|renew]",
     summary: "show the public hosts and their certificates",
     operands: ["action"],
@@ -249,8 +204,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../domains/domains.ts"),
   },
   {
-    name: "notify",
-    group: "Services",
     usage: "notify add|ls|rm|test",
     summary: "post problems to Slack, Discord or ntfy",
     operands: ["action"],
@@ -258,8 +211,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../notify/notify.ts"),
   },
   {
-    name: "publish",
-    group: "Services",
     usage: "publish EVENT [FIELD...]",
     summary: "publish an event to its handlers",
     operands: ["event", "word"],
@@ -268,8 +219,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../events/publish.ts"),
   },
   {
-    name: "events",
-    group: "Services",
     usage: "events [ACTION]",
     summary: "show events, schedules and dead letters",
     operands: ["action"],
@@ -277,8 +226,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../events/events.ts"),
   },
   {
-    name: "wait",
-    group: "Services",
     usage: "wait CONDITION",
     summary: "block until a service or a cluster is ready",
     operands: ["action"],
@@ -286,104 +233,18 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../wait/wait.ts"),
   },
   {
-    name: "up",
-    group: "Node",
-    usage: "up",
-    summary: "start the agent that keeps services running",
-    operands: [],
-    remote: "server",
-    load: () => import("../node/up.ts"),
-  },
-  {
-    name: "down",
-    group: "Node",
-    usage: "down",
-    summary: "stop the deployed services and the agent",
-    operands: [],
-    remote: "server",
-    load: () => import("../node/down.ts"),
-  },
-  {
-    name: "status",
-    group: "Node",
-    isEssential: true,
-    usage: "status",
-    summary: "show the agent and the deployed services",
-    operands: [],
-    remote: "server",
-    load: () => import("../observe/status.ts"),
-  },
-  {
-    name: "health",
-    group: "Node",
-    usage: "health",
-    summary: "say whether all is well, and if not why",
-    operands: [],
-    remote: "server",
-    load: () => import("../observe/health.ts"),
-  },
-  {
-    name: "dashboard",
-    group: "Node",
-    usage: "dashboard",
-    summary: "open the dashboard in a browser",
-    operands: [],
-    remote: "client",
-    load: () => import("../dashboard/dashboard.ts"),
-  },
-  {
-    name: "init",
-    group: "Node",
-    usage: "init",
-    summary: "create the home directory",
-    operands: [],
-    remote: "server",
-    load: () => import("../node/init.ts"),
-  },
-  {
-    name: "nucleus",
-    group: "Node",
-    usage: "nucleus",
-    summary: "run the agent in the foreground",
-    operands: [],
-    remote: FOREGROUND,
-    load: () => import("../node/nucleus.ts"),
-  },
-  {
-    name: "worker",
-    group: "Node",
-    usage: "worker",
-    summary: "run an agent that has no other role",
-    operands: [],
-    remote: FOREGROUND,
-    load: async () => {
-      const { workerCommand } = await import("../node/nucleus.ts");
-      return { command: workerCommand };
-    },
-  },
-  {
-    name: "setup",
-    group: "Services",
-    isEssential: true,
     usage: "setup [HOST]",
     summary: "install Cell as a service of a machine",
-    operands: [],
     remote: "local",
     load: () => import("../setup/setup.ts"),
   },
   {
-    name: "upgrade",
-    group: "Services",
     usage: "upgrade",
     summary: "bring every node to this version of Cell",
-    operands: [],
     remote: "option",
     load: () => import("../upgrade/upgrade.ts"),
   },
   {
-    name: "import",
-    group: "Services",
-    isEssential: true,
     usage: "import [FOLDER]",
     summary: "write cell.toml for an existing project",
     operands: ["file"],
@@ -391,26 +252,72 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/import.ts"),
   },
   {
-    name: "add",
-    group: "Services",
     usage: "add DATABASE [SERVICE...]",
     summary: "add postgres, mariadb or redis to a project",
-    operands: [],
     remote: "client",
     load: () => import("../project/add.ts"),
   },
+];
+
+const NODE: readonly Row[] = [
   {
-    name: "doctor",
-    group: "Node",
+    usage: "up",
+    summary: "start the agent that keeps services running",
+    remote: "server",
+    load: () => import("../node/up.ts"),
+  },
+  {
+    usage: "down",
+    summary: "stop the deployed services and the agent",
+    remote: "server",
+    load: () => import("../node/down.ts"),
+  },
+  {
+    usage: "status",
+    summary: "show the agent and the deployed services",
+    remote: "server",
+    load: () => import("../observe/status.ts"),
+  },
+  {
+    usage: "health",
+    summary: "say whether all is well, and if not why",
+    remote: "server",
+    load: () => import("../observe/health.ts"),
+  },
+  {
+    usage: "dashboard",
+    summary: "open the dashboard in a browser",
+    remote: "client",
+    load: () => import("../dashboard/dashboard.ts"),
+  },
+  {
+    usage: "init",
+    summary: "create the home directory",
+    remote: "server",
+    load: () => import("../node/init.ts"),
+  },
+  {
+    usage: "nucleus",
+    summary: "run the agent in the foreground",
+    remote: FOREGROUND,
+    load: () => import("../node/nucleus.ts"),
+  },
+  {
+    usage: "worker",
+    summary: "run an agent that has no other role",
+    remote: FOREGROUND,
+    load: async () => {
+      const { workerCommand } = await import("../node/nucleus.ts");
+      return { command: workerCommand };
+    },
+  },
+  {
     usage: "doctor",
     summary: "check what this machine and home lack",
-    operands: [],
     remote: "server",
     load: () => import("../node/doctor.ts"),
   },
   {
-    name: "backup",
-    group: "Node",
     usage: "backup FILE | --to PLACE",
     summary: "save this node and its services in one file",
     operands: ["file"],
@@ -418,17 +325,16 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../node/backup.ts"),
   },
   {
-    name: "restore",
-    group: "Node",
     usage: "restore FILE | PLACE",
     summary: "restore this node from a backup",
     operands: ["file"],
     remote: placeOfRestore,
     load: () => import("../node/restore.ts"),
   },
+];
+
+const CLUSTER: readonly Row[] = [
   {
-    name: "token",
-    group: "Cluster",
     usage: "token create|ls|revoke",
     summary: "let other machines join this one",
     operands: ["token action", "token"],
@@ -436,8 +342,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../cluster/token.ts"),
   },
   {
-    name: "join",
-    group: "Cluster",
     usage: "join TOKEN [HOST:PORT]",
     summary: "join this machine to a cluster",
     operands: ["word", "word"],
@@ -445,8 +349,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../cluster/join.ts"),
   },
   {
-    name: "members",
-    group: "Cluster",
     usage: "members [ACTION NODE]",
     summary: "list the nodes; remove, promote or demote one",
     operands: ["members action", "members operand"],
@@ -454,17 +356,12 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../cluster/members.ts"),
   },
   {
-    name: "topology",
-    group: "Cluster",
     usage: "topology",
     summary: "show regions, nodes and instances as a tree",
-    operands: [],
     remote: "client",
     load: () => import("../cluster/topology.ts"),
   },
   {
-    name: "discover",
-    group: "Cluster",
     usage: "discover [SERVICE]",
     summary: "list the instances in the cluster",
     operands: ["discovered"],
@@ -472,8 +369,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../cluster/discover.ts"),
   },
   {
-    name: "rtt",
-    group: "Cluster",
     usage: "rtt [NODE] [NODE]",
     summary: "estimate the round trip between nodes",
     operands: ["node", "node"],
@@ -481,8 +376,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../cluster/rtt.ts"),
   },
   {
-    name: "drain",
-    group: "Cluster",
     usage: "drain NODE",
     summary: "move the services with placement off a node",
     operands: ["node"],
@@ -490,17 +383,12 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../cluster/drain.ts"),
   },
   {
-    name: "leave",
-    group: "Cluster",
     usage: "leave",
     summary: "take this node out of its cluster",
-    operands: [],
     remote: "server",
     load: () => import("../cluster/leave.ts"),
   },
   {
-    name: "bundle",
-    group: "Cluster",
     usage: "bundle export|import",
     summary: "carry events and deploys to a node in a file",
     operands: ["action"],
@@ -508,9 +396,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../bundle/bundle.ts"),
   },
   {
-    name: "secret",
-    group: "Cluster",
-    isEssential: true,
     usage: "secret set|ls|rm SERVICE",
     summary: "give a service passwords and keys",
     operands: ["action"],
@@ -518,8 +403,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../secret/secret.ts"),
   },
   {
-    name: "kv",
-    group: "Cluster",
     usage: "kv put|get|del|ls|watch|txn",
     summary: "keep keys that several machines agree on",
     operands: ["action"],
@@ -527,8 +410,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../store/kv/kv.ts"),
   },
   {
-    name: "lock",
-    group: "Cluster",
     usage: "lock NAME -- COMMAND...",
     summary: "run a command under a cluster-wide lock",
     operands: ["word", "file"],
@@ -536,10 +417,10 @@ export const COMMANDS: readonly CommandEntry[] = [
     remote: "client",
     load: () => import("../store/lock.ts"),
   },
+];
+
+const DEVELOPMENT: readonly Row[] = [
   {
-    name: "dev",
-    group: "Development",
-    isEssential: true,
     usage: "dev [FOLDER]",
     summary: "run an application, and restart what changes",
     operands: ["file"],
@@ -547,8 +428,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../dev/dev.ts"),
   },
   {
-    name: "describe",
-    group: "Development",
     usage: "describe SERVICE|FILE",
     summary: "show methods, types and docs",
     operands: ["reference"],
@@ -556,8 +435,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/describe.ts"),
   },
   {
-    name: "check",
-    group: "Development",
     usage: "check FILE...",
     summary: "check types, and calls of services as they run",
     operands: ["file"],
@@ -566,8 +443,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/check.ts"),
   },
   {
-    name: "expand",
-    group: "Development",
     usage: "expand [FILE...]",
     summary: "apply the macros that types name with @expand",
     operands: ["file"],
@@ -576,8 +451,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/expand.ts"),
   },
   {
-    name: "diff",
-    group: "Development",
     usage: "diff OLD NEW",
     summary: "show what a change of types breaks",
     operands: ["reference", "reference"],
@@ -585,8 +458,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/diff.ts"),
   },
   {
-    name: "generate",
-    group: "Development",
     usage: "generate SERVICE",
     summary: "write a client in Python, Go, Rust and more",
     operands: ["reference"],
@@ -594,8 +465,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/generate.ts"),
   },
   {
-    name: "test",
-    group: "Development",
     usage: "test [FILE...]",
     summary: "run tests, with mocks of other services",
     operands: ["file"],
@@ -604,18 +473,13 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../project/test.ts"),
   },
   {
-    name: "new",
-    group: "Development",
-    isEssential: true,
     usage: "new NAME",
     summary: "create a service or an application",
-    operands: ["new"],
+    operands: ["word"],
     remote: "local",
     load: () => import("../project/new.ts"),
   },
   {
-    name: "bench",
-    group: "Development",
     usage: "bench SERVICE METHOD [ARG...]",
     summary: "measure latency and throughput of a method",
     operands: ["service", "method", "argument"],
@@ -624,8 +488,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../call/bench.ts"),
   },
   {
-    name: "route",
-    group: "Development",
     usage: "route SERVICE [METHOD ARG...]",
     summary: "show which instances get the calls, and why",
     operands: ["service", "method", "argument"],
@@ -634,8 +496,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../call/route.ts"),
   },
   {
-    name: "registry",
-    group: "Development",
     usage: "registry ACTION",
     summary: "publish, find and install signed services",
     operands: ["action"],
@@ -643,8 +503,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../registry/registry.ts"),
   },
   {
-    name: "lend",
-    group: "Development",
     usage: "lend [AUTHOR]",
     summary: "run an author's open services within limits",
     operands: ["word"],
@@ -652,8 +510,6 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../lend/lend.ts"),
   },
   {
-    name: "completions",
-    group: "Development",
     usage: "completions bash|zsh|fish",
     summary: "print tab completion for a shell",
     operands: ["shell"],
@@ -661,6 +517,18 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("./completions/completions.ts"),
   },
 ];
+
+/** Every command but those of roles, in the order of the help. This table is all that is loaded before a command is known. */
+export const COMMANDS: readonly CommandEntry[] = [
+  ...entriesOf("Services", SERVICES),
+  ...entriesOf("Node", NODE),
+  ...entriesOf("Cluster", CLUSTER),
+  ...entriesOf("Development", DEVELOPMENT),
+];
+
+function entriesOf(group: CommandEntry["group"], rows: readonly Row[]): CommandEntry[] {
+  return rows.map((row) => ({ ...row, name: row.usage.split(" ")[0]!, group }));
+}
 
 /** The loaders of each role's subcommands, by role name. */
 const ROLE_SUBCOMMANDS: { readonly [role: string]: () => Promise<(program: Program) => AnyCommand[]> } = {

@@ -9,15 +9,29 @@ export const TOPICS = ["commands", "environment", "exit-codes", "guide"] as cons
 
 const USAGE_WIDTH = Math.max(...COMMANDS.map(({ usage }) => usage.length)) + 2;
 
-/** The order in which a newcomer needs the essential commands. */
-const ORDER = ["new", "import", "dev", "setup", "deploy", "status", "logs", "history", "rollback", "secret", "data"];
+/**
+ * The commands that have their own line in `cell --help`, in the order in which a newcomer needs them. Other commands are
+ * only named there; `cell help commands` describes all.
+ */
+export const ESSENTIALS = [
+  "new",
+  "import",
+  "dev",
+  "setup",
+  "deploy",
+  "status",
+  "logs",
+  "history",
+  "rollback",
+  "secret",
+  "data",
+];
 
 const GROUP_WIDTH = Math.max(...GROUPS.map((group) => group.length)) + 2;
 
 /** `cell --help`: one screen of 80 by 24. Its first sentence also opens the README and `package.json`. */
 export function helpText(style: Style): string {
-  const essentials = COMMANDS.filter((entry) => entry.isEssential)
-    .sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
+  const essentials = ESSENTIALS.flatMap((name) => COMMANDS.filter((entry) => entry.name === name));
   return [
     style.bold("Cell runs your services on your own machines, from one board to a cluster."),
     ...essentials.map(commandLine),
@@ -30,7 +44,9 @@ export function helpText(style: Style): string {
 
 /** The names of a group's commands that have no line of their own. */
 function otherCommandsText(group: CommandEntry["group"], style: Style): string {
-  const others = COMMANDS.filter((entry) => entry.group === group && !entry.isEssential && !entry.isAlternative);
+  const others = COMMANDS.filter((entry) =>
+    entry.group === group && !ESSENTIALS.includes(entry.name) && !entry.isAlternative
+  );
   const heading = `${style.bold(group.padEnd(GROUP_WIDTH))}${style.dim("also:")} `;
   const column = Bun.stringWidth(heading);
   const list = Bun.wrapAnsi(others.map(({ name }) => name).join(", "), HELP_WIDTH - column);

@@ -38,47 +38,88 @@ export interface Completion {
 }
 
 /** The candidates for the first word, apart from the commands. */
-const OTHERS: readonly Candidate[] = [{ value: "help", about: "show help" }, { value: "--help" }, {
-  value: "--version",
-}];
-const NOTHING: Completion = { candidates: [], files: false };
+const OTHERS: readonly Candidate[] = [{ value: "help", about: "show help" }, ...plain(["--help", "--version"])];
+
+const AGENT: Candidate = { value: "nucleus", about: "the agent" };
+
+/** The line up to the cursor, as far as the candidates of an operand depend on it. */
+interface Typed {
+  readonly operands: readonly string[];
+  /** The word at the cursor. */
+  readonly word: string;
+  readonly program: Program;
+}
+
+/** Finds the candidates for each kind of operand. A subcommand's name is no operand of the command. */
+const OPERAND_CANDIDATES: Record<Exclude<Operand, "action">, (typed: Typed) => Candidate[] | Promise<Candidate[]>> = {
+  file: () => [],
+  word: () => [],
+  source: ({ program }) => program.roles.map(aboutCommand),
+  reference: serviceCandidates,
+  service: serviceCandidates,
+  deployed: deployedCandidates,
+  kept: keptCandidates,
+  supervised: async () => [...await deployedCandidates(), AGENT],
+  count: ({ operands }) => countCandidates(operands[0]),
+  method: async ({ operands }) => methodCandidates(await schemaOf(operands[0])),
+  argument: async ({ operands, word }) => argumentCandidates(await schemaOf(operands[0]), operands, word),
+  shell: () => plain(["bash", "zsh", "fish"]),
+  placed: placedCandidates,
+  discovered: discoveredCandidates,
+  "token action": () => plain(TOKEN_ACTIONS),
+  token: ({ operands }) => operands[0] === "revoke" ? tokenCandidates() : [],
+  "members action": () => [...MEMBERS_SUBCOMMANDS],
+  "members operand": ({ operands }) => membersOperandCandidates(operands[0]),
+  node: nodeCandidates,
+  key: ({ program, word }) => keyCandidates(program, word),
+  member: ({ program }) => memberCandidates(program),
+  event: eventCandidates,
+};
+
+/** The kinds of operands that may be a file. */
+const FILE_OPERANDS: readonly Operand[] = ["file", "reference", "source"];
 
 /** Returns the completions of the last word, given the words before it. The candidates are not filtered by prefix. */
 export async function complete(words: readonly string[], program: Program): Promise<Completion> {
   const commands = commandsOf(program);
   const [name, ...rest] = words;
-  if (name === undefined || rest.length === 0) {
-    return { candidates: [...commands.map(aboutCommand), ...OTHERS], files: false };
-  }
+  if (name === undefined || rest.length === 0) return only([...commands.map(aboutCommand), ...OTHERS]);
   if (name === "help") {
-    if (rest.length === 2 && rest[0] === "guide") return { candidates: await guideCandidates(), files: false };
-    return rest.length === 1
-      ? { candidates: [...commands.map(aboutCommand), ...TOPICS.map((value) => ({ value }))], files: false }
-      : NOTHING;
+    if (rest.length === 2 && rest[0] === "guide") return only(await guideCandidates());
+    return only(rest.length === 1 ? [...commands.map(aboutCommand), ...plain(TOPICS)] : []);
   }
   const entry = commands.find((candidate) => candidate.name === name);
-  if (entry === undefined) return NOTHING;
+  if (entry === undefined) return only([]);
   const word = rest.at(-1) ?? "";
   const command = withStageOption(name, (await entry.load()).command(program));
   const action = command.commands.find((each) => rest.length > 1 && each.name() === rest[0]);
   const { options, operands, choices, valueOf } = parseWords(action ?? command, rest.slice(action ? 1 : 0, -1));
-  if (choices !== undefined) return { candidates: choices.map((value) => ({ value })), files: false };
-  if (rest.at(-2) === "--stage") return { candidates: await stageCandidates(), files: false };
-  if (valueOf === "node") return { candidates: await nodeCandidates(), files: false };
-  if (valueOf === "count|mode") return { candidates: KEEP_CANDIDATES, files: false };
-  if (valueOf === "label=value") return { candidates: await labelCandidates(), files: false };
-  if (valueOf === "release") return { candidates: await releaseCandidates(operands[0]), files: false };
+  if (choices !== undefined) return only(plain(choices));
+  if (rest.at(-2) === "--stage") return only(await stageCandidates());
+  if (valueOf === "node") return only(await nodeCandidates());
+  if (valueOf === "count|mode") return only(KEEP_CANDIDATES);
+  if (valueOf === "label=value") return only(await labelCandidates());
+  if (valueOf === "release") return only(await releaseCandidates(operands[0]));
   if (valueOf !== undefined) return { candidates: [], files: valueOf === "folder" || valueOf === "file" };
-  if (word.startsWith("-") && word !== "-") return { candidates: options, files: false };
+  if (word.startsWith("-") && word !== "-") return only(options);
   const allowed = action?.registeredArguments[operands.length]?.argChoices;
-  if (allowed !== undefined) return { candidates: allowed.map((value) => ({ value })), files: false };
-  const kinds = action === undefined ? entry.operands : operandsOf(action);
+  if (allowed !== undefined) return only(plain(allowed));
+  const kinds = action === undefined ? entry.operands ?? [] : operandsOf(action);
   const kind = kinds[operands.length] ?? (entry.operandsRepeat ? kinds.at(-1) : undefined);
-  if (kind === "action") return { candidates: command.commands.map(aboutAction), files: false };
-  if (kind === "source") return { candidates: program.roles.map(aboutCommand), files: true };
-  return kind === undefined
-    ? { candidates: options, files: false }
-    : await operandCandidates(kind, operands, word, program);
+  if (kind === "action") return only(command.commands.map(aboutAction));
+  if (kind === undefined) return only(options);
+  const files = FILE_OPERANDS.includes(kind) || (kind === "members operand" && operands[0] === "recovery");
+  return { candidates: await OPERAND_CANDIDATES[kind]({ operands, word, program }), files };
+}
+
+/** Offers the candidates, and no file names. */
+function only(candidates: Candidate[]): Completion {
+  return { candidates, files: false };
+}
+
+/** Returns a candidate without a description for each distinct value. */
+function plain(values: readonly string[]): Candidate[] {
+  return [...new Set(values)].map((value) => ({ value }));
 }
 
 function aboutCommand({ name, summary }: Pick<CommandEntry, "name" | "summary">): Candidate {
@@ -124,81 +165,23 @@ function parseWords(command: AnyCommand, words: readonly string[]) {
   };
 }
 
-async function operandCandidates(
-  kind: Exclude<Operand, "source" | "action">,
-  operands: readonly string[],
-  word: string,
-  program: Program,
-): Promise<Completion> {
-  switch (kind) {
-    case "file":
-      return { candidates: [], files: true };
-    case "reference":
-      return { candidates: await serviceCandidates(), files: true };
-    case "service":
-      return { candidates: await serviceCandidates(), files: false };
-    case "deployed":
-      return { candidates: await deployedCandidates(), files: false };
-    case "kept":
-      return { candidates: await keptCandidates(), files: false };
-    case "supervised":
-      return { candidates: [...await deployedCandidates(), { value: "nucleus", about: "the agent" }], files: false };
-    case "count":
-      return { candidates: await countCandidates(operands[0]), files: false };
-    case "method":
-      return { candidates: methodCandidates(await schemaOf(operands[0])), files: false };
-    case "argument":
-      return { candidates: argumentCandidates(await schemaOf(operands[0]), operands, word), files: false };
-    case "shell":
-      return { candidates: ["bash", "zsh", "fish"].map((value) => ({ value })), files: false };
-    case "placed":
-      return { candidates: await placedCandidates(), files: false };
-    case "discovered":
-      return { candidates: await discoveredCandidates(), files: false };
-    case "token action":
-      return { candidates: TOKEN_ACTIONS.map((value) => ({ value })), files: false };
-    case "token":
-      return { candidates: operands[0] === "revoke" ? await tokenCandidates() : [], files: false };
-    case "members action":
-      return { candidates: [...MEMBERS_SUBCOMMANDS], files: false };
-    case "members operand":
-      return await memberCompletion(operands[0]);
-    case "node":
-      return { candidates: await nodeCandidates(), files: false };
-    case "key":
-      return { candidates: await keyCandidates(program, word), files: false };
-    case "member":
-      return { candidates: await memberCandidates(program), files: false };
-    case "event":
-      return { candidates: await eventCandidates(), files: false };
-    case "new":
-    case "word":
-      return NOTHING;
-  }
-}
-
 /** Returns the services that run or are deployed on this node, and those that run on other nodes. */
 async function serviceCandidates(): Promise<Candidate[]> {
   const { servedNames } = await import("./lazy_served_names.ts");
   const [deployed, anywhere] = await Promise.all([deployedServices(), ask((agent) => agent.services())]);
-  const running = servedNames().map((value): Candidate => ({ value }));
   const elsewhere = (anywhere ?? []).map((value): Candidate => ({ value, about: "on another node" }));
-  const byName = new Map<string, Candidate>();
-  for (const candidate of [...running, ...deployed.map(aboutDeployed), ...elsewhere]) {
-    if (!byName.has(candidate.value)) byName.set(candidate.value, candidate);
-  }
-  return [...byName.values()];
+  const all = [...plain(servedNames()), ...deployed.map(aboutDeployed), ...elsewhere];
+  return [...Map.groupBy(all, ({ value }) => value).values()].map(([first]) => first!);
 }
 
 /** Returns everything that has logs: the services deployed here, the agent, and the services of other nodes. */
 async function placedCandidates(): Promise<Candidate[]> {
-  const here = [...await deployedCandidates(), { value: "nucleus", about: "the agent" }];
+  const here = [...await deployedCandidates(), AGENT];
   const found = await ask((agent) => Promise.all([agent.cluster(), agent.discover()]));
   if (found === undefined) return here;
   const [{ nodeId }, instances] = found;
   const elsewhere = instances.filter((instance) => instance.nodeId !== nodeId);
-  return [...here, ...new Set(elsewhere.map(({ node, service }) => `${node}/${service}`))]
-    .map((candidate) => (typeof candidate === "string" ? { value: candidate } : candidate));
+  return [...here, ...plain(elsewhere.map(({ node, service }) => `${node}/${service}`))];
 }
 
 async function discoveredCandidates(): Promise<Candidate[]> {
@@ -210,11 +193,10 @@ async function discoveredCandidates(): Promise<Candidate[]> {
 }
 
 /** Completes the operand of a subcommand of `cell members`. */
-async function memberCompletion(action: string | undefined): Promise<{ candidates: Candidate[]; files: boolean }> {
-  if (action === "recovery" || action === "holders") return { candidates: [], files: action === "recovery" };
-  if (action !== "demote") return { candidates: await nodeCandidates(), files: false };
-  const authorities = await ask((agent) => agent.holders()) ?? [];
-  return { candidates: authorities.map(({ name }) => ({ value: name })), files: false };
+async function membersOperandCandidates(action: string | undefined): Promise<Candidate[]> {
+  if (action === "recovery" || action === "holders") return [];
+  if (action !== "demote") return await nodeCandidates();
+  return (await ask((agent) => agent.holders()) ?? []).map(({ name }) => ({ value: name }));
 }
 
 async function guideCandidates(): Promise<Candidate[]> {
@@ -226,7 +208,7 @@ async function eventCandidates(): Promise<Candidate[]> {
   const { readParties } = await import("../../../lib/service/mod.ts");
   const parties = readParties(await ask((agent) => agent.eventParties()) ?? []);
   const names = parties.flatMap(({ handles }) => Object.values(handles).map(({ on }) => on));
-  return [...new Set(names)].map((value) => ({ value }));
+  return plain(names);
 }
 
 async function nodeCandidates(): Promise<Candidate[]> {
@@ -236,10 +218,7 @@ async function nodeCandidates(): Promise<Candidate[]> {
 
 async function tokenCandidates(): Promise<Candidate[]> {
   const tokens = await ask((agent) => agent.tokens()) ?? [];
-  return tokens.map(({ id, usesLeft }) => ({
-    value: id,
-    about: `${counted(usesLeft, "use")} left`,
-  }));
+  return tokens.map(({ id, usesLeft }) => ({ value: id, about: `${counted(usesLeft, "use")} left` }));
 }
 
 /** Services of this node, and those that the cluster has on any node. */
@@ -255,13 +234,13 @@ async function keptCandidates(): Promise<Candidate[]> {
 
 async function stageCandidates(): Promise<Candidate[]> {
   const services = (await ask((agent) => agent.fleet()))?.services ?? [];
-  return [...new Set(services.flatMap(({ stage }) => stage ?? []))].map((value) => ({ value }));
+  return plain(services.flatMap(({ stage }) => stage ?? []));
 }
 
 async function labelCandidates(): Promise<Candidate[]> {
   const nodes = (await ask((agent) => agent.fleet()))?.nodes ?? [];
   const labels = nodes.flatMap(({ labels }) => Object.entries(labels).map(([key, value]) => `${key}=${value}`));
-  return [...new Set(labels)].sort().map((value) => ({ value }));
+  return plain(labels.sort());
 }
 
 async function releaseCandidates(service = ""): Promise<Candidate[]> {
@@ -291,11 +270,19 @@ async function deployedServices(): Promise<ServiceStatus[]> {
 
 /** Queries the agent. Returns undefined if no agent answers in time. */
 async function ask<T>(question: (agent: AgentClient) => Promise<T>): Promise<T | undefined> {
+  const { connectToAgent } = await import("../../../lib/service/agent_client/mod.ts");
+  return await askInTime(() => connectToAgent({ timeoutMs: ANSWER_TIMEOUT_MS }), question);
+}
+
+/** Connects and asks. Any failure or delay gives undefined, since an error would garble the line being typed. */
+async function askInTime<Client extends AsyncDisposable, T>(
+  connect: () => Promise<Client>,
+  question: (client: Client) => Promise<T>,
+): Promise<T | undefined> {
   try {
-    const { connectToAgent } = await import("../../../lib/service/agent_client/mod.ts");
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
-    await using agent = await deadline.within(connectToAgent({ timeoutMs: ANSWER_TIMEOUT_MS }), "connecting");
-    return await deadline.within(question(agent), "asking the agent");
+    await using client = await deadline.within(connect(), "connecting");
+    return await deadline.within(question(client), "asking");
   } catch {
     return undefined;
   }
@@ -314,25 +301,13 @@ async function memberCandidates(program: Program): Promise<Candidate[]> {
 
 /** Queries the store. Returns undefined if no store answers in time. */
 async function askStore<T>(program: Program, question: (store: StoreClient) => Promise<T>): Promise<T | undefined> {
-  try {
-    const { openStore } = await import("../../store/kv/open_store.ts");
-    const deadline = new Deadline(ANSWER_TIMEOUT_MS);
-    await using store = await deadline.within(openStore(program), "connecting");
-    return await deadline.within(question(store), "asking the store");
-  } catch {
-    return undefined;
-  }
+  const { openStore } = await import("../../store/kv/open_store.ts");
+  return await askInTime(() => openStore(program), question);
 }
 
-async function schemaOf(name: string | undefined): Promise<Schema | undefined> {
+async function schemaOf(name = ""): Promise<Schema | undefined> {
   const { connectService } = await import("../../../lib/service/mod.ts");
-  try {
-    const deadline = new Deadline(ANSWER_TIMEOUT_MS);
-    await using service = await deadline.within(connectService(name ?? ""), "connecting");
-    return withoutProxyMethods(await deadline.within(service.schema(), "asking for types"));
-  } catch {
-    return undefined;
-  }
+  return await askInTime(() => connectService(name), async (service) => withoutProxyMethods(await service.schema()));
 }
 
 function methodCandidates(schema: Schema | undefined): Candidate[] {
