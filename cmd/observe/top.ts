@@ -1,4 +1,4 @@
-import { EventQueue, SECOND, UsageError } from "../../lib/base/mod.ts";
+import { SECOND, UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   readProcesses,
@@ -14,15 +14,13 @@ import { isListed, parseObservedName } from "../options/service_name.ts";
 import { keysIn } from "../terminal/key_presses.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/tty.ts";
-import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "../terminal/terminal_events.ts";
+import { showOnScreen } from "../terminal/terminal_events.ts";
 import { topFrame } from "./top_frame.ts";
 import { startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";
 import { snapshotGaps } from "./unanswered_nodes.ts";
 
 const REFRESH_MS = 1 * SECOND;
-
-type Event = TerminalEvent | { kind: "snapshot"; snapshot: Snapshot };
 
 /** `cell top` */
 export function command(): AnyCommand {
@@ -64,54 +62,28 @@ async function snapshotOf(service: string | undefined): Promise<Snapshot> {
 }
 
 async function watch(service: string | undefined): Promise<void> {
-  const queue = new EventQueue<Event>();
-  using screen = openScreen(queue);
-  const work = new RecentActivity();
-  const refresh = async (): Promise<void> => {
-    try {
-      const [snapshot] = await Promise.all([
-        snapshotOf(service),
-        readProcesses().then((readings) => work.add(readings, performance.now())),
-      ]);
-      queue.push({
-        kind: "snapshot",
-        snapshot: { ...snapshot, processes: withRecentFigures(snapshot.processes, work.last()) },
-      });
-    } catch (error) {
-      queue.push({ kind: "failure", error });
-    }
-  };
-  void refresh();
   let state: TopState | undefined;
-  const draw = (): void => {
-    const { width, height } = screen.size;
-    if (state !== undefined) screen.draw(topFrame(state, width, height, stdoutStyle()));
-  };
-  for (;;) {
-    const event = await queue.next();
-    switch (event.kind) {
-      case "snapshot":
-        state = state === undefined ? startState(event.snapshot) : withSnapshot(state, event.snapshot);
-        draw();
-        setTimeout(() => void refresh(), REFRESH_MS);
-        break;
-      case "keys": {
-        const next = pressed(state, event.text);
-        if (next === "quit") return;
-        state = next;
-        draw();
-        break;
-      }
-      case "redraw":
-        screen.clear();
-        draw();
-        break;
-      case "signal":
-        process.exitCode = SIGNAL_EXIT_CODES[event.name];
-        return;
-      case "failure":
-        throw event.error;
-    }
+  await showOnScreen(snapshots(service), {
+    onValue: (snapshot) => state = state === undefined ? startState(snapshot) : withSnapshot(state, snapshot),
+    onKeys(text) {
+      const next = pressed(state, text);
+      if (next === "quit") return next;
+      state = next;
+      return undefined;
+    },
+    lines: ({ width, height }) => state === undefined ? [] : topFrame(state, width, height, stdoutStyle()),
+  });
+}
+
+/** Yields the instances with their recent figures, for ever. */
+async function* snapshots(service: string | undefined): AsyncGenerator<Snapshot, void, void> {
+  const work = new RecentActivity();
+  for (;; await Bun.sleep(REFRESH_MS)) {
+    const [snapshot] = await Promise.all([
+      snapshotOf(service),
+      readProcesses().then((readings) => work.add(readings, performance.now())),
+    ]);
+    yield { ...snapshot, processes: withRecentFigures(snapshot.processes, work.last()) };
   }
 }
 

@@ -1,9 +1,9 @@
-import { EventQueue, jsonText } from "../../lib/base/mod.ts";
+import { jsonText } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { keysIn } from "./key_presses.ts";
 import { StreamOutput } from "./stdout.ts";
 import { hasCursor, isTerminal, STDOUT } from "./tty.ts";
-import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "./terminal_events.ts";
+import { showOnScreen } from "./terminal_events.ts";
 import { outputAbortSignal } from "./output_abort_signal.ts";
 import { cutToWidth } from "./escape_controls.ts";
 
@@ -22,8 +22,6 @@ export interface WatchedFrames<T> {
   /** Whether to print one line of JSON for each change. */
   readonly asJson: boolean;
 }
-
-type Event<T> = TerminalEvent | { kind: "value"; value: T } | { kind: "end" };
 
 /**
  * Displays values until the user quits. It redraws in place on a terminal, and otherwise prints each change. Rethrows
@@ -52,37 +50,13 @@ async function print<T>({ values, lines, changeKey, asJson }: WatchedFrames<T>):
   await output.end();
 }
 
-async function draw<T>(frames: WatchedFrames<T>): Promise<void> {
-  const queue = new EventQueue<Event<T>>();
-  using screen = openScreen(queue);
-  void pump(frames.values, queue);
+async function draw<T>({ values, lines }: WatchedFrames<T>): Promise<void> {
   let last: { value: T } | undefined;
-  const redraw = (): void => {
-    if (last !== undefined) screen.draw(frame(frames.lines(last.value, screen.size.width, stdoutStyle()), screen.size));
-  };
-  for (;;) {
-    const event = await queue.next();
-    switch (event.kind) {
-      case "value":
-        last = event;
-        redraw();
-        break;
-      case "keys":
-        if (keysIn(event.text).some((key) => key.toLowerCase() === "q" || key === CTRL_C)) return;
-        break;
-      case "redraw":
-        screen.clear();
-        redraw();
-        break;
-      case "signal":
-        process.exitCode = SIGNAL_EXIT_CODES[event.name];
-        return;
-      case "end":
-        return;
-      case "failure":
-        throw event.error;
-    }
-  }
+  await showOnScreen(values, {
+    onValue: (value) => last = { value },
+    onKeys: (text) => keysIn(text).some((key) => key.toLowerCase() === "q" || key === CTRL_C) ? "quit" : undefined,
+    lines: (size) => last === undefined ? [] : frame(lines(last.value, size.width, stdoutStyle()), size),
+  });
 }
 
 /** Returns the lines that fit the screen, followed by a hint on how to quit. */
@@ -94,13 +68,4 @@ function frame(lines: readonly string[], { width, height }: { width: number; hei
   const more = hidden > 0 ? [style.dim(`... ${hidden + 1} more lines`)] : [];
   const blank = new Array<string>(Math.max(0, rowsMax - fitting.length - more.length)).fill("");
   return [...fitting, ...more, ...blank, style.dim("q quit")];
-}
-
-async function pump<T>(values: AsyncIterable<T>, queue: EventQueue<Event<T>>): Promise<void> {
-  try {
-    for await (const value of values) queue.push({ kind: "value", value });
-    queue.push({ kind: "end" });
-  } catch (error) {
-    queue.push({ kind: "failure", error });
-  }
 }

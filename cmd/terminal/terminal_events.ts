@@ -1,17 +1,18 @@
 import { Screen } from "./alternate_screen.ts";
+import { EventQueue } from "../../lib/base/mod.ts";
 
 /** A shell's exit code for a process that signal n ended is 128 + n. */
-export const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 };
+const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 };
 
 /** An event for a full-screen command. */
-export type TerminalEvent =
+type TerminalEvent =
   | { kind: "keys"; text: string }
   | { kind: "redraw" }
   | { kind: "signal"; name: keyof typeof SIGNAL_EXIT_CODES }
   | { kind: "failure"; error: unknown };
 
 /** Opens the terminal's alternate screen, and pushes its events and any uncaught errors to `queue`. */
-export function openScreen(queue: { push(event: TerminalEvent): void }): Screen {
+function openScreen(queue: { push(event: TerminalEvent): void }): Screen {
   process.stdout.on("resize", () => queue.push({ kind: "redraw" }));
   // Back from Ctrl-Z: the shell has written over the screen.
   process.on("SIGCONT", () => queue.push({ kind: "redraw" }));
@@ -22,4 +23,33 @@ export function openScreen(queue: { push(event: TerminalEvent): void }): Screen 
   process.on("uncaughtException", (error) => queue.push({ kind: "failure", error }));
   process.on("unhandledRejection", (error) => queue.push({ kind: "failure", error }));
   return new Screen((text) => queue.push({ kind: "keys", text }));
+}
+
+/** The state behind a full screen. */
+export interface ScreenView<T> {
+  onValue(value: T): void;
+  /** Returns "quit" to close the screen. */
+  onKeys(text: string): "quit" | undefined;
+  /** Returns the lines to show; none before the first value. */
+  lines(size: Screen["size"]): string[];
+}
+
+/** Shows `view` on the whole terminal until the values end, the user quits, or a signal arrives. */
+export async function showOnScreen<T>(values: AsyncIterable<T>, view: ScreenView<T>): Promise<void> {
+  const queue = new EventQueue<TerminalEvent | { kind: "value"; value: T } | { kind: "end" }>();
+  using screen = openScreen(queue);
+  const pump = async (): Promise<void> => {
+    for await (const value of values) queue.push({ kind: "value", value });
+  };
+  pump().then(() => queue.push({ kind: "end" }), (error: unknown) => queue.push({ kind: "failure", error }));
+  for (;;) {
+    const event = await queue.next();
+    if (event.kind === "failure") throw event.error;
+    if (event.kind === "signal") process.exitCode = SIGNAL_EXIT_CODES[event.name];
+    if (event.kind === "signal" || event.kind === "end") return;
+    if (event.kind === "keys" && view.onKeys(event.text) === "quit") return;
+    if (event.kind === "value") view.onValue(event.value);
+    if (event.kind === "redraw") screen.clear();
+    screen.draw(view.lines(screen.size));
+  }
 }
