@@ -2,7 +2,7 @@ import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts"
 import { nameList, SECOND } from "../../lib/base/mod.ts";
 import { type Check, type CheckResult, ok, warn } from "../../lib/doctor/mod.ts";
 import { refusedText } from "../observe/fleet_status_lines.ts";
-import { tryAgent } from "../options/optional_agent.ts";
+import { tryAgent } from "../../lib/service/agent_client/mod.ts";
 
 /** The timeout for the agent's answer. Another check reports an unresponsive agent. */
 const AGENT_MS_MAX = 2 * SECOND;

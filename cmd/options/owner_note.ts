@@ -8,9 +8,8 @@ import {
   tolerating,
 } from "../../lib/base/mod.ts";
 import { isServiceName, ownScope } from "../../lib/host/home/mod.ts";
-import { ownerText, serviceOwners, withoutStage } from "../../lib/service/agent_client/mod.ts";
+import { ownerText, serviceOwners, tryAgent, withoutStage } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
-import { tryAgent } from "./optional_agent.ts";
 
 /** The longest delay of a command for the sake of this note. */
 const ANSWER_MS_MAX = 2 * SECOND;

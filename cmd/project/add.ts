@@ -3,11 +3,11 @@ import { CellError, nameList, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { nodeVariableWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { type Addition, DATABASES, type FileChange, planAddition, writeChanges } from "../../lib/import/add/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
-import { tryAgent } from "../options/optional_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { saySection, todoLines } from "./todo_lines.ts";
+import { tryAgent } from "../../lib/service/agent_client/mod.ts";
 
 const AGENT_TIMEOUT_MS = 10 * SECOND;
 const NAMES = DATABASES.map(({ name }) => name);

@@ -1,6 +1,5 @@
 import { answerWithin, CellError, nameList, SECOND } from "../../lib/base/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { tryAgent } from "../options/optional_agent.ts";
+import { type AgentClient, tryAgent } from "../../lib/service/agent_client/mod.ts";
 
 /** The timeout for asking the agent. It is short because `cell run` also works without an agent. */
 const ANSWER_MS_MAX = 2 * SECOND;

@@ -1,5 +1,5 @@
 import { amended, CellError, SECOND } from "../../base/mod.ts";
-import { connectToAgent } from "./connect_to_agent.ts";
+import { tryAgent } from "./agent_status_probe.ts";
 
 /** The timeout for asking the agent where a service runs. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -11,39 +11,25 @@ const LISTED_MAX = 5;
  * if no agent runs.
  */
 export async function otherNodesWith(service: string): Promise<string[]> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+  return await tryAgent(ANSWER_MS_MAX, async (agent) => {
     const [found, { nodeId }] = await Promise.all([agent.discover(service), agent.cluster()]);
     const running = [...new Set(found.filter((instance) => instance.nodeId !== nodeId).map(({ node }) => node))];
     return running.length > 0 ? running : (await agent.whereabouts(service)).deployedOn;
-  } catch (error) {
-    if (error instanceof CellError) return [];
-    throw error;
-  }
+  }) ?? [];
 }
 
 /** Throws UNAVAILABLE, with the node's name, if a service is waiting for an unreachable node. */
 export async function assertNotAway(service: string): Promise<void> {
-  let absence: string | null = null;
-  try {
-    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-    ({ absence } = await agent.whereabouts(service));
-  } catch (error) {
-    if (!(error instanceof CellError)) throw error;
-  }
+  const { absence = null } = await tryAgent(ANSWER_MS_MAX, (agent) => agent.whereabouts(service)) ?? {};
   if (absence !== null) throw new CellError("UNAVAILABLE", absence);
 }
 
 /** Returns the sorted names of the services that run on other nodes. Empty if no agent runs. */
 export async function servicesElsewhere(): Promise<string[]> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+  return await tryAgent(ANSWER_MS_MAX, async (agent) => {
     const [found, { nodeId }] = await Promise.all([agent.discover(), agent.cluster()]);
     return [...new Set(found.filter((instance) => instance.nodeId !== nodeId).map(({ service }) => service))].sort();
-  } catch (error) {
-    if (error instanceof CellError) return [];
-    throw error;
-  }
+  }) ?? [];
 }
 
 /**
