@@ -1,6 +1,6 @@
 /** The service that `cell ssh-server` offers on its stdin and stdout. A later version may add methods, and changes none. */
 import { type Link, tunnelLink } from "../../lib/net/mod.ts";
-import { finishSchema, type Method, type Schema } from "../../lib/schema/mod.ts";
+import { finishSchema, type Method, objectType, type Schema } from "../../lib/schema/mod.ts";
 
 /** The command that serves one connection. */
 export const SERVER_COMMAND = "ssh-server";
@@ -54,23 +54,14 @@ const nothing = { kind: "undefined" } as const;
 const texts = { kind: "array", items: text } as const;
 const input = { name: "input", type: bytes, stream: true } as const;
 const service = { name: "service", type: text } as const;
-const variable = { kind: "object", properties: { name: { type: text }, value: { type: text } } } as const;
-const summary = { kind: "object", properties: { services: { type: texts }, warnings: { type: texts } } } as const;
+const variables = { kind: "array", items: objectType({ name: text, value: text }) } as const;
 const backup: Omit<Method, "gene"> = {
   params: [{ name: "keys", type: boolean }, { name: "data", type: boolean }],
-  result: { kind: "object", properties: { bytes: { type: bytes }, summary: { type: summary, optional: true } } },
+  result: objectType({ bytes }, { summary: objectType({ services: texts, warnings: texts }) }),
   resultStream: true,
 };
-const request = {
-  kind: "object",
-  properties: {
-    words: { type: texts },
-    env: { type: { kind: "array", items: variable } },
-    terminals: { type: { kind: "array", items: number } },
-    columns: { type: number },
-    rows: { type: number },
-  },
-} as const;
+const terminals = { kind: "array", items: number } as const;
+const request = objectType({ words: texts, env: variables, terminals, columns: number, rows: number });
 
 /** The schema of the ssh session's service. `server/serve.ts` describes the methods. */
 export const SESSION_SCHEMA: Schema = finishSchema({
@@ -85,23 +76,12 @@ export const SESSION_SCHEMA: Schema = finishSchema({
     backupWithHoles: backup,
     run: {
       params: [{ name: "request", type: request }, input],
-      result: {
-        kind: "object",
-        properties: { fd: { type: number }, bytes: { type: bytes }, exitCode: { type: number, optional: true } },
-      },
+      result: objectType({ fd: number, bytes }, { exitCode: number }),
       resultStream: true,
     },
     dashboard: {
       params: [],
-      result: {
-        kind: "object",
-        properties: {
-          host: { type: text },
-          port: { type: number },
-          token: { type: text },
-          expiresAtMs: { type: number },
-        },
-      },
+      result: objectType({ host: text, port: number, token: text, expiresAtMs: number }),
     },
     gatewayConnection: { params: [input], result: bytes, resultStream: true },
     signal: { params: [{ name: "name", type: text }], result: nothing },

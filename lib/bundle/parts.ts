@@ -1,6 +1,6 @@
 /** The content of a bundle's frames, as MessagePack. The receiver checks each against its type. */
 import { GrowableBuffer, KIB, MIB } from "../base/mod.ts";
-import { compileCodec, type Type } from "../schema/mod.ts";
+import { compileCodec, kindsType, orNull, type Type } from "../schema/mod.ts";
 
 /** The first part of every bundle: what its sender has, and its news about the members. */
 export interface Summary {
@@ -37,7 +37,6 @@ const hash: Type = { kind: "string", pattern: "^[0-9a-f]{64}$" };
 const number: Type = { kind: "number", minimum: 0, maximum: 2 ** 52 };
 const bytes: Type = { kind: "bytes", maxLength: 32 * MIB };
 const listOf = (items: Type): Type => ({ kind: "array", items, maxItems: LISTED_MAX });
-const orNull = (type: Type): Type => ({ kind: "union", members: [type, { kind: "null" }] });
 
 const FIELDS: Readonly<Record<Part["kind"], Readonly<Record<string, Type>>>> = {
   summary: {
@@ -53,19 +52,7 @@ const FIELDS: Readonly<Record<Part["kind"], Readonly<Record<string, Type>>>> = {
   package: { service: name, sha256: hash, base: orNull(hash) },
 };
 
-const CODEC = compileCodec(
-  {
-    kind: "union",
-    members: Object.entries(FIELDS).map(([value, fields]): Type => ({
-      kind: "object",
-      properties: Object.fromEntries(
-        Object.entries<Type>({ kind: { kind: "literal", value }, ...fields }).map(([key, type]) => [key, { type }]),
-      ),
-    })),
-  },
-  {},
-  "a part of the bundle",
-);
+const CODEC = compileCodec(kindsType(FIELDS), {}, "a part of the bundle");
 
 export function encodePart(part: Part): Uint8Array {
   const writer = new GrowableBuffer();

@@ -24,6 +24,7 @@
 export { type Change, compareMethods, compareSchemas, unnoticedMoves } from "./compatibility/mod.ts";
 export { type Codec, compileCodec, compileMethod, type MethodCodec, unknownCodec } from "./codec/mod.ts";
 export { type Decision, nilMeaning, Row, type Test, type UnionPlan, unionPlan } from "./unions/mod.ts";
+export { kindsType, objectType, orNull } from "./document/mod.ts";
 export { canonicalMethod, finishSchema, parseMethod, parseSchema, positionsOf, sortedByName } from "./document/mod.ts";
 export * from "./events/mod.ts";
 export {

@@ -1,6 +1,6 @@
 /** The messages between two agents about events, as MessagePack. A receiver checks them against these types. */
 import { GrowableBuffer, KIB, MIB } from "../../base/mod.ts";
-import { compileCodec, type Type } from "../../schema/mod.ts";
+import { compileCodec, kindsType, objectType as object, orNull, type Type } from "../../schema/mod.ts";
 import {
   type BacklogCounts,
   type ChannelReply,
@@ -113,7 +113,7 @@ const payload: Type = { kind: "bytes", maxLength: PAYLOAD_BYTES_MAX };
 const ofShard = { ticket: number, handler: name, shard };
 
 /** The codec for a batch of requests on a channel. */
-export const REQUESTS: MessageCodec<ChannelRequest[]> = codecOf(listOf(oneOf({
+export const REQUESTS: MessageCodec<ChannelRequest[]> = codecOf(listOf(kindsType({
   deliver: {
     ...{ ticket: number, handler: name, instance: name, id: name, key, attempt: number, publishedAtMs: number },
     ...{ urgency: number, isSuspect: flag, payload },
@@ -126,7 +126,7 @@ const handlerReport = object({ handler: name, isSlow: flag, moved: listOf(object
 const results = ["done", "failed", "rejected", "crashed", "returned", "refused"];
 
 /** The codec for a batch of replies on a channel. */
-export const REPLIES: MessageCodec<ChannelReply[]> = codecOf(listOf(oneOf({
+export const REPLIES: MessageCodec<ChannelReply[]> = codecOf(listOf(kindsType({
   report: {
     room: object({ cores: number, memoryBytes: number, freeCores: number, freeBytes: number }),
     instances: listOf(
@@ -260,23 +260,8 @@ function codecOf<T>(type: Type): MessageCodec<T> {
   };
 }
 
-function object(fields: { [name: string]: Type }): Type {
-  return { kind: "object", properties: Object.fromEntries(Object.entries(fields).map(([at, type]) => [at, { type }])) };
-}
-
-function oneOf(kinds: { [kind: string]: { [name: string]: Type } }): Type {
-  return {
-    kind: "union",
-    members: Object.entries(kinds).map(([kind, rest]) => object({ kind: literal(kind), ...rest })),
-  };
-}
-
 function listOf(items: Type): Type {
   return { kind: "array", items };
-}
-
-function orNull(type: Type): Type {
-  return { kind: "union", members: [type, { kind: "null" }] };
 }
 
 function literal(value: string): Type {

@@ -21,3 +21,4 @@ export { fail, namesOf, record } from "./field_parsers.ts";
 export { canonicalMethod, finishSchema, sortedByName } from "./fingerprint.ts";
 export { parseMethod, parseSchema } from "./parse_schema.ts";
 export { positionsOf } from "./positions.ts";
+export { kindsType, objectType, orNull } from "./type_builders.ts";

@@ -1,5 +1,5 @@
 import { CellError, KIB } from "../../base/mod.ts";
-import { finishSchema, type Method, type Schema, type Type } from "../../schema/mod.ts";
+import { finishSchema, type Method, objectType as object, type Schema, type Type } from "../../schema/mod.ts";
 import type { ProgramSettings } from "./types.ts";
 
 /**
@@ -111,12 +111,4 @@ function httpMethods(): Signatures {
       resultStream: true,
     },
   };
-}
-
-function object(required: Record<string, Type>, optional: Record<string, Type> = {}): Type {
-  const properties = Object.fromEntries([
-    ...Object.entries(required).map(([name, type]) => [name, { type }]),
-    ...Object.entries(optional).map(([name, type]) => [name, { type, optional: true }]),
-  ]);
-  return { kind: "object", properties };
 }
