@@ -117,7 +117,7 @@ test("an unfinished event holds no other key, and a silent peer holds up no othe
   earth.link("mars");
   earth.link(venus);
   await until(() => venus.hub.core.jobs().length === 2);
-  await venus.service.queries.drop("b1");
+  await venus.service.queries.ask("drop", "b1");
   await earth.untilRun("b2");
 });
 
@@ -148,7 +148,7 @@ test("a dropped event is not exported again, and leaves no gap", async () => {
   const { earth, mars } = pair;
   await earth.publish("a1", "a2", "a3", "a4");
   await mars.import("earth", (await earth.export("mars")).slice(1, 2));
-  for (const id of ["a1", "a2", "a4"]) expect(await earth.service.queries.drop(id)).toEqual([DRIVE]);
+  for (const id of ["a1", "a2", "a4"]) expect(await earth.service.queries.ask("drop", id)).toEqual([DRIVE]);
   await earth.publish("a5");
   expect(idsOf(await earth.export("mars"))).toEqual(["a3", "a5"]);
   await earth.carry(mars);
@@ -160,9 +160,9 @@ test("purged events are not exported again, hold no key, and are not counted", a
   const { earth } = pair;
   await earth.publish("a1", "b1");
   await earth.export("mars");
-  expect(await earth.service.queries.purge({ services: ["rover"], delayed: [] })).toBe(2);
+  expect(await earth.service.queries.ask("purge", { services: ["rover"], delayed: [] })).toBe(2);
   expect(await earth.export("mars")).toEqual([]);
-  expect((await earth.service.queries.counts()).filter(({ oldestMs }) => oldestMs !== null)).toEqual([]);
+  expect((await earth.service.queries.ask("counts", null)).filter(({ oldestMs }) => oldestMs !== null)).toEqual([]);
   await earth.publish("a2");
   expect(await earth.run()).toEqual(["a2"]);
 });

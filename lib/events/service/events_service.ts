@@ -18,7 +18,7 @@ import { currentCall } from "../../rpc/mod.ts";
 import { type ServiceEvents, stagedEvent, unknownCodec } from "../../schema/mod.ts";
 import { assertPublishable, handlerParts, jobsFor, LOCAL } from "../core/mod.ts";
 import type { EventHub } from "./event_hub.ts";
-import { type EventCluster, QUESTIONS, type Questions } from "../peers/mod.ts";
+import { type EventCluster, type Questions, requireAnswer } from "../peers/mod.ts";
 import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
 import { deadLetterOf } from "./stored_events_service.ts";
 import { stageOfPeer } from "../../service/mod.ts";
@@ -240,14 +240,13 @@ export class EventsService implements EventsApi {
     argument: Questions[Name][0],
   ): Promise<{ answers: { node: string; answer: Questions[Name][1] }[]; silent: string[] }> {
     const { link } = this.hub.syncer;
-    const [argumentCodec, answerCodec] = QUESTIONS[question];
     const answers = [{ node: this.cluster.name(), answer: await this.queries.ask(question, argument) }];
     if (link === undefined) return { answers, silent: [] };
     const silent = link.failedNames();
     await mapConcurrent(link.liveMembers(), ASKED_AT_ONCE, async ({ id }) => {
       try {
-        const bytes = await link.ask(id, question, argumentCodec.encode(argument));
-        answers.push({ node: link.nameOf(id), answer: answerCodec.decode(bytes) });
+        const answer = await requireAnswer(link, id, question, argument);
+        answers.push({ node: link.nameOf(id), answer });
       } catch {
         silent.push(link.nameOf(id));
       }

@@ -2,7 +2,7 @@ import { CellError, orElse } from "../../base/mod.ts";
 import type { PeerCaller } from "../../cluster/mod.ts";
 import { keyRuleOf, unknownCodec } from "../../schema/mod.ts";
 import { handlerParts, jobsFor, type NewEvent } from "../core/mod.ts";
-import type { DeadPage, DeadRow, DelayedRow, StoredTotals } from "../storage/mod.ts";
+import type { DeadRow } from "../storage/mod.ts";
 import { EventAdopter } from "./event_adopter.ts";
 import type { EventHub } from "./event_hub.ts";
 import { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from "../peers/mod.ts";
@@ -18,19 +18,39 @@ export type StoreQuestion = Exclude<keyof Questions, "news" | "backlog" | "numbe
  */
 const FOR_MEMBERS = ["counts", "totals", "delayedCounts", "compareDelayed", "readSchedule", "offerSchedule"];
 
-type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
+type Answers = {
+  [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> | Questions[Name][1];
+};
 
 /** Serves requests about the events stored on this node, from local commands and from other agents. */
-export class StoredEventQueries implements Answers {
+export class StoredEventQueries {
   /** Serializes the retries of dead letters: two concurrent retries would add a letter twice. */
   #revived: Promise<unknown> = Promise.resolve();
   readonly #adopter: EventAdopter;
+  readonly #answers: Answers = {
+    counts: () => this.#counts(),
+    totals: () => this.hub.store.totals(),
+    delayedCounts: async () => await this.hub.store.delayed("counts") ?? [],
+    delayed: async (event) => await this.hub.store.delayed("list", event) ?? [],
+    compareDelayed: (comparison) => this.hub.delayed.answer(comparison),
+    readSchedule: (handler) => this.hub.schedules.read(handler),
+    offerSchedule: (copy) => this.hub.schedules.offer(copy),
+    dead: (id) => this.hub.store.dead(id),
+    deadPage: (after) => this.hub.store.deadPage(after),
+    retry: (id) => this.#revive(() => this.hub.store.dead(id)),
+    retryPage: (asked) => this.#retryPage(asked),
+    drop: (id) => this.#drop(id),
+    purge: (meant) => this.#purge(meant),
+    adopt: (page) => this.#adopt(page),
+    adoptDelayed: (rows) => this.#adopter.adoptDelayed(rows).then(() => null),
+    adoptDead: (letters) => this.#adopter.adoptDead(letters).then(() => null),
+  };
 
   constructor(private readonly hub: EventHub) {
     this.#adopter = new EventAdopter(hub);
   }
 
-  async counts(): Promise<NodeCounts[]> {
+  async #counts(): Promise<NodeCounts[]> {
     this.hub.store.assertLoaded();
     // Count open events before dead letters, so that an event that fails in between is not missed.
     await this.hub.store.flushed();
@@ -45,44 +65,8 @@ export class StoredEventQueries implements Answers {
     return [...open, ...bundled, ...dead.map((counts) => ({ ...counts, waiting: 0, running: 0, oldestMs: null }))];
   }
 
-  async delayedCounts(): Promise<Questions["delayedCounts"][1]> {
-    return await this.hub.store.delayed("counts") ?? [];
-  }
-
-  async delayed(event: string | null): Promise<Questions["delayed"][1]> {
-    return await this.hub.store.delayed("list", event) ?? [];
-  }
-
-  compareDelayed(comparison: Questions["compareDelayed"][0]): Promise<Questions["compareDelayed"][1]> {
-    return this.hub.delayed.answer(comparison);
-  }
-
-  readSchedule(handler: string): Promise<Questions["readSchedule"][1]> {
-    return Promise.resolve(this.hub.schedules.read(handler));
-  }
-
-  offerSchedule(copy: Questions["offerSchedule"][0]): Promise<boolean> {
-    return Promise.resolve(this.hub.schedules.offer(copy));
-  }
-
-  dead(id: string | null): Promise<Questions["dead"][1]> {
-    return this.hub.store.dead(id);
-  }
-
-  totals(): Promise<StoredTotals> {
-    return this.hub.store.totals();
-  }
-
-  deadPage(after: number): Promise<DeadPage> {
-    return this.hub.store.deadPage(after);
-  }
-
-  retry(id: string): Promise<string[]> {
-    return this.#revive(() => this.hub.store.dead(id));
-  }
-
   /** Retries one page of dead letters. A letter that fails again during the operation is not retried twice. */
-  async retryPage(asked: Questions["retryPage"][0]): Promise<Questions["retryPage"][1]> {
+  async #retryPage(asked: Questions["retryPage"][0]): Promise<Questions["retryPage"][1]> {
     const sinceMs = asked.sinceMs ?? Date.now();
     const handlers = asked.handlers.filter((id) => this.hub.syncer.registry.handler(id) !== undefined);
     let { fromMs } = asked;
@@ -94,20 +78,10 @@ export class StoredEventQueries implements Answers {
     return { retried, sinceMs, fromMs };
   }
 
-  async adopt(page: Questions["adopt"][0]): Promise<null> {
+  async #adopt(page: Questions["adopt"][0]): Promise<null> {
     await this.#adopter.adopt(page);
     // Sync the handler declarations, which this node needs to deliver the adopted events and may never have fetched.
     void this.hub.syncer.spread();
-    return null;
-  }
-
-  async adoptDelayed(rows: DelayedRow[]): Promise<null> {
-    await this.#adopter.adoptDelayed(rows);
-    return null;
-  }
-
-  async adoptDead(letters: DeadRow[]): Promise<null> {
-    await this.#adopter.adoptDead(letters);
     return null;
   }
 
@@ -115,7 +89,7 @@ export class StoredEventQueries implements Answers {
    * Drops an event and returns the affected handlers. If it has dead letters, only they are dropped, and its other
    * handlers still get it.
    */
-  async drop(id: string): Promise<string[]> {
+  async #drop(id: string): Promise<string[]> {
     let handlers = await this.hub.store.drop(id);
     if (handlers.length === 0) handlers = await this.hub.delayed.drop(id);
     if (handlers.length === 0) {
@@ -132,7 +106,7 @@ export class StoredEventQueries implements Answers {
    * See `EventsApi.purgeEvents`. Purges delayed events, waiting events and dead letters in that order, which is the
    * order that an event passes through.
    */
-  async purge({ services, delayed }: Questions["purge"][0]): Promise<number> {
+  async #purge({ services, delayed }: Questions["purge"][0]): Promise<number> {
     const { hub } = this;
     const isMeant = (id: string): boolean => services.includes(handlerParts(id).handler.split(".")[0]!);
     let count = await hub.delayed.dropNamed(delayed);
@@ -148,8 +122,8 @@ export class StoredEventQueries implements Answers {
     return count + jobs.length;
   }
 
-  ask<Name extends StoreQuestion>(question: Name, argument: Questions[Name][0]): Promise<Questions[Name][1]> {
-    return (this as Answers)[question](argument);
+  async ask<Name extends StoreQuestion>(question: Name, argument: Questions[Name][0]): Promise<Questions[Name][1]> {
+    return await this.#answers[question](argument);
   }
 
   /**

@@ -202,7 +202,7 @@ test("a page whose answer was lost is stored again after the receiver has handed
   await bob.hub.handOver.run();
   const jobs = [{ handler: BOOK, key: "k", keyRule: "", attempts: 0, failures: 0 }];
   const events = [{ id: "k1", publishedAtMs: 1, payload: Uint8Array.of(0), jobs }];
-  await bob.queries.adopt({ id: "back", events, remaining: 1 });
+  await bob.queries.ask("adopt", { id: "back", events, remaining: 1 });
   await ann.finishAll();
   bob.afterPage = () => undefined;
   await bob.hub.handOver.run();

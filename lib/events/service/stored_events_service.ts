@@ -47,7 +47,7 @@ export class StoredEventsService implements StoredEventsApi {
   ) {}
 
   async eventTotals(node?: string): Promise<EventTotals | null> {
-    if (node === undefined || node === this.hub.syncer.link?.selfId) return await this.queries.totals();
+    if (node === undefined || node === this.hub.syncer.link?.selfId) return await this.hub.store.totals();
     const asking = this.#ask(node, "totals", null).catch(() => undefined);
     return await answerWithin(asking, TOTALS_MS_MAX) ?? this.hub.reporter.lastTotalsOf(node) ?? null;
   }
