@@ -1,7 +1,7 @@
-import { openSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { COMMAND_SERVICE } from "../../base/mod.ts";
-import { makeTemporaryFolder } from "../../host/sys/mod.ts";
+import { holdSocket, makeTemporaryFolder } from "../../host/sys/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { errorResponse, REQUEST_ID_HEADER, RequestRecorder, withRequestId } from "../http_mapping/mod.ts";
 import { HttpProxy } from "../proxy/mod.ts";
@@ -10,7 +10,6 @@ import { requestTarget } from "./request_target.ts";
 import { withProof } from "../../service/proxy_protocol/mod.ts";
 import { relayedParts } from "../../service/tcp/mod.ts";
 
-const O_PATH = 0o10000000;
 /** The client's address that the site is told. It is not loopback, which programs trust. */
 const CLIENT_ADDRESS = "10.0.2.100";
 
@@ -51,11 +50,5 @@ export function serveUsedSite(service: string, caller: string | undefined, log: 
     // Bun's types lack this option for Unix sockets. Its default would cut off a slow answer.
     ...{ idleTimeout: 0 } as object,
   }).unref();
-  if (process.platform !== "linux") {
-    process.once("exit", removeFolder);
-    return unix;
-  }
-  const fd = openSync(unix, O_PATH);
-  removeFolder();
-  return `/proc/self/fd/${fd}`;
+  return holdSocket(unix, removeFolder).path;
 }

@@ -112,6 +112,7 @@ export { displayPath } from "./files/display_path.ts";
 export { whyUnloadable } from "./files/unloadable_module_path.ts";
 export { pidFilesIn, removePidFilesBefore } from "./files/pid_files.ts";
 export { ownedFile } from "./files/owned_file.ts";
+export { holdSocket } from "./files/held_socket.ts";
 export { removedAtEnd } from "./files/removed_at_end.ts";
 export { collectBytes, readBoundedFile } from "./files/read_bounded.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";

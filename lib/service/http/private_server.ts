@@ -1,4 +1,4 @@
-import { closeSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { outsideCalls } from "../../rpc/mod.ts";
@@ -6,12 +6,12 @@ import type { RequestHead } from "../proxy_protocol/mod.ts";
 import { type FetchExport, hasRoutes } from "./fetch_export.ts";
 import { programSource } from "./program_source.ts";
 import type { Source } from "./request.ts";
+import { holdSocket } from "../../host/sys/mod.ts";
 
 /**
  * The header that passes the client's address to the private `Bun.serve`. The user's request handlers do not see it.
  */
 const ADDRESS_HEADER = "x-cell-client-address";
-const O_PATH = 0o10000000;
 
 /** A function in a module's default export that answers an HTTP request, such as `fetch`. */
 export type RequestHandler = NonNullable<FetchExport["fetch"]>;
@@ -67,26 +67,6 @@ export function startPrivateServer(exported: FetchExport, owner: PrivateServerOw
     removeFolder();
     throw error;
   }
-}
-
-/**
- * On Linux it removes the socket's file at once, so that only this process can connect. Other systems need the file, and have no
- * sandbox that would separate the processes of one user.
- */
-function holdSocket(path: string, remove: () => void): { readonly path: string; release(): void } {
-  if (process.platform === "linux") {
-    const fd = openSync(path, O_PATH);
-    remove();
-    return { path: `/proc/self/fd/${fd}`, release: () => closeSync(fd) };
-  }
-  process.once("exit", remove);
-  return {
-    path,
-    release() {
-      process.removeListener("exit", remove);
-      remove();
-    },
-  };
 }
 
 function withAddress(head: RequestHead): RequestHead {
