@@ -111,30 +111,7 @@ export function remoteProcesses(
 
 /** Converts a catalog entry to a process, without any further query. */
 function processOf({ service, instance, species, release, health, isSilent }: CatalogInstance): ServiceProcess {
-  return {
-    service,
-    instance,
-    number: null,
-    release,
-    pid: null,
-    state: isSilent ? "silent" : health,
-    reason: null,
-    species,
-    methods: null,
-    uptimeMs: null,
-    restarts: 0,
-    connections: null,
-    inFlight: null,
-    calls: null,
-    errors: null,
-    callsPerSecond: null,
-    p50Micros: null,
-    p99Micros: null,
-    memoryBytes: null,
-    cpuShare: null,
-    cpuMs: null,
-    eventLoopLagMs: null,
-    socket: null,
-    stats: null,
-  };
+  const unknown = { number: 0, release: 0, pid: null, reason: null, restarts: 0, uptimeMs: null, load: null };
+  const [described] = mergeProcesses([], [{ service, instance, species, state: health, ...unknown }]);
+  return { ...described!, number: null, release, species, state: isSilent ? "silent" : health };
 }
