@@ -11,10 +11,9 @@ import {
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { isListed, parseObservedName } from "../options/service_name.ts";
-import { keysIn } from "../terminal/key_presses.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/tty.ts";
-import { showOnScreen } from "../terminal/terminal_events.ts";
+import { keysIn, showOnScreen } from "../terminal/terminal_events.ts";
 import { topFrame } from "./top_frame.ts";
 import { startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";

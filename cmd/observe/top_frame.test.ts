@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import type { ServiceProcess, Snapshot } from "../../lib/service/inspect/mod.ts";
 import { styleFor } from "../terminal/color.ts";
-import { keysIn } from "../terminal/key_presses.ts";
 import { topFrame } from "./top_frame.ts";
 import { startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
+import { keysIn } from "../terminal/terminal_events.ts";
 
 const PLAIN = styleFor(false, {});
 const COLORS = styleFor(true, {});

@@ -1,9 +1,8 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
-import { keysIn } from "./key_presses.ts";
 import { StreamOutput } from "./stdout.ts";
 import { hasCursor, isTerminal, STDOUT } from "./tty.ts";
-import { showOnScreen } from "./terminal_events.ts";
+import { keysIn, showOnScreen } from "./terminal_events.ts";
 import { outputAbortSignal } from "./output_abort_signal.ts";
 import { cutToWidth } from "./escape_controls.ts";
 

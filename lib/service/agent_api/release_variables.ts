@@ -45,3 +45,6 @@ export const PROVEN_VARIABLE = "CELL_PROVEN";
 
 /** The names of the variables that are secrets, with spaces between them. The worker keeps their values out of its log. */
 export const SECRET_NAMES_VARIABLE = "CELL_SECRET_NAMES";
+
+/** The environment variable that makes a worker call `awaitTurn` before it runs its service's code. */
+export const DELAYED_START_VARIABLE = "CELL_HELD";

@@ -1,7 +1,12 @@
-import { CellError, KIB } from "../../base/mod.ts";
+import { CellError, FAILURE_MARK, headerOf, KIB, orElse, OUTAGE_HEADER, withoutHeaders } from "../../base/mod.ts";
 import { PushedStream } from "../../rpc/mod.ts";
-import type { ResponseHead, ResponsePart, SocketMessage, SocketPart } from "../proxy_protocol/mod.ts";
-import { forGateway } from "./own_failure.ts";
+import {
+  type ResponseHead,
+  type ResponsePart,
+  type SocketMessage,
+  type SocketPart,
+  withFailure,
+} from "../proxy_protocol/mod.ts";
 
 /** The most bytes of a body in one part. Other calls on the same connection wait for one part at a time. */
 export const PART_BYTES_MAX: number = 64 * KIB;
@@ -80,4 +85,13 @@ export class Reply extends PushedStream<ResponsePart | SocketPart> {
     const part = head === undefined ? { bytes, isLast } : { head, bytes, isLast };
     this.push(this.isSocket ? { response: part } : part, bytes.length);
   }
+}
+
+/** Removes Cell's marks from a 5xx, and puts a `failureMark` into the form that no gateway passes to a visitor. */
+function forGateway(head: ResponseHead): ResponseHead {
+  const { status, headers } = head;
+  if (status < 500) return head;
+  const plain = { status, headers: withoutHeaders(headers, (name) => name === FAILURE_MARK || name === OUTAGE_HEADER) };
+  const mark = headerOf(headers, FAILURE_MARK);
+  return mark === undefined ? plain : withFailure(plain, orElse(() => decodeURIComponent(mark), mark));
 }

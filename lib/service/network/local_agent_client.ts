@@ -10,7 +10,7 @@ import {
   PROCESS_SCHEMA,
 } from "../agent_api/mod.ts";
 import { notStartedError, SECOND } from "../../base/mod.ts";
-import { isListening, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
+import { home, isListening, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, DEFAULT_LIMITS, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { ownService } from "../process/mod.ts";
@@ -198,4 +198,13 @@ function lettingGo(link: Link): Link {
 function agentHere(): { socket: string; isOnline: boolean | undefined } | undefined {
   const owner = ownerOf({ service: NUCLEUS, number: undefined });
   return owner !== undefined && isListening(owner) ? owner : undefined;
+}
+
+let current: { readonly home: string; readonly agent: LocalAgent } | undefined;
+
+/** The agent of this process's home: one object, so that what is learned from it is shared. */
+export function localAgent(): LocalAgent {
+  const path = home();
+  if (current?.home !== path) current = { home: path, agent: new LocalAgent() };
+  return current.agent;
 }

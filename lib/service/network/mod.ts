@@ -26,9 +26,8 @@
  * connections with calls in flight, and callers that wait for a connection, keep a process alive. An instance of this
  * node is listed once, by its lock.
  */
-export type { NodeAgent } from "./local_agent_client.ts";
+export { localAgent, type NodeAgent } from "./local_agent_client.ts";
 export { ClusterDirectory } from "./cluster_directory.ts";
-export { localAgent } from "./local_agent_singleton.ts";
 export { NetworkDialer } from "./network_dialer.ts";
 export { InstanceAdvertiser } from "./instance_advertiser.ts";
 export { LocalOnlyDirectory } from "./local_only_directory.ts";
