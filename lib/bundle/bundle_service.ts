@@ -1,4 +1,4 @@
-import { CellError, didYouMean } from "../base/mod.ts";
+import { CellError, didYouMean, KeyedMutex } from "../base/mod.ts";
 import type { MemberNode } from "../fleet/mod.ts";
 import { type BundleApi, type BundlePiece, type BundleReport, isIdOf } from "../service/agent_api/mod.ts";
 import { BundleExport } from "./export_bundle.ts";
@@ -7,7 +7,7 @@ import type { BundlePorts } from "./ports.ts";
 
 /** Implements the agent's methods for bundles. */
 export class BundleService implements BundleApi {
-  #importing: Promise<unknown> = Promise.resolve();
+  readonly #importing = new KeyedMutex();
 
   /** `open` throws if this node is in no cluster. `what` names the attempt for its error. */
   constructor(private readonly open: (what: string) => Promise<BundlePorts>) {}
@@ -18,11 +18,7 @@ export class BundleService implements BundleApi {
   }
 
   importBundle(bytes: AsyncIterable<Uint8Array>): Promise<BundleReport> {
-    const importing = this.#importing.then(async () =>
-      new BundleImport(await this.open("importing a bundle")).run(bytes)
-    );
-    this.#importing = Promise.allSettled([importing]);
-    return importing;
+    return this.#importing.run("", async () => new BundleImport(await this.open("importing a bundle")).run(bytes));
   }
 }
 

@@ -66,19 +66,12 @@ export class SlowConsumerRebalancer {
 
   onCall(instance: string, handler: string, tookMs: number): void {
     const nowMs = this.host.steadyMs();
-    if (!this.#latencies.has(instance)) this.#latencies.set(instance, new Map());
-    const latencies = this.#latencies.get(instance)!;
-    if (!latencies.has(handler)) {
-      latencies.set(handler, {
-        minute: new SlidingHistogram(SECOND, 60),
-        isSlow: false,
-        slowAtMs: 0,
-        moved: new Map(),
-      });
-    }
-    latencies.get(handler)!.minute.add(tookMs, nowMs);
-    if (!this.#days.has(handler)) this.#days.set(handler, new SlidingHistogram(60 * MINUTE, 24));
-    this.#days.get(handler)!.add(tookMs, nowMs);
+    const latency = this.#latencies.getOrInsertComputed(instance, () => new Map()).getOrInsertComputed(
+      handler,
+      () => ({ minute: new SlidingHistogram(SECOND, 60), isSlow: false, slowAtMs: 0, moved: new Map() }),
+    );
+    latency.minute.add(tookMs, nowMs);
+    this.#days.getOrInsertComputed(handler, () => new SlidingHistogram(60 * MINUTE, 24)).add(tookMs, nowMs);
   }
 
   /** Drops the state of an instance that has ended, so that its replacement starts with all its shards. */

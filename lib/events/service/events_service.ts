@@ -159,10 +159,8 @@ export class EventsService implements EventsApi {
     await this.#inform();
     const { answers, silent } = await this.#askAll("counts", null);
     const rows = new Map<string, HandlerStatus>();
-    const rowOf = (id: string): HandlerStatus => {
-      if (!rows.has(id)) rows.set(id, { ...handlerParts(id), waiting: 0, running: 0, oldestMs: null, dead: 0 });
-      return rows.get(id)!;
-    };
+    const rowOf = (id: string): HandlerStatus =>
+      rows.getOrInsert(id, { ...handlerParts(id), waiting: 0, running: 0, oldestMs: null, dead: 0 });
     for (const { id } of this.hub.syncer.registry.handlers()) rowOf(id);
     for (const { handler, waiting, running, oldestMs, dead } of answers.flatMap(({ answer }) => answer)) {
       if (waiting + running + dead === 0) continue;

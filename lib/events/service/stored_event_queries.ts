@@ -1,4 +1,4 @@
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, KeyedMutex, orElse } from "../../base/mod.ts";
 import type { PeerCaller } from "../../cluster/mod.ts";
 import { keyRuleOf, unknownCodec } from "../../schema/mod.ts";
 import { handlerParts, jobsFor, type NewEvent } from "../core/mod.ts";
@@ -25,7 +25,7 @@ type Answers = {
 /** Serves requests about the events stored on this node, from local commands and from other agents. */
 export class StoredEventQueries {
   /** Serializes the retries of dead letters: two concurrent retries would add a letter twice. */
-  #revived: Promise<unknown> = Promise.resolve();
+  readonly #reviving = new KeyedMutex();
   readonly #adopter: EventAdopter;
   readonly #answers: Answers = {
     counts: () => this.#counts(),
@@ -153,7 +153,7 @@ export class StoredEventQueries {
 
   /** Turns dead letters back into waiting events, and returns the handler of each. */
   #revive(read: () => Promise<DeadRow[]>): Promise<string[]> {
-    const reviving = this.#revived.then(async () => {
+    return this.#reviving.run("", async () => {
       const events = [...Map.groupBy(await read(), ({ id }) => id)].flatMap(([id, letters]) => {
         const { publishedAtMs, payload } = letters[0]!;
         const jobs = letters.flatMap((letter) => this.#jobsOf(letter));
@@ -162,8 +162,6 @@ export class StoredEventQueries {
       await this.hub.addAll(await this.hub.schedules.revive(events));
       return events.flatMap(({ jobs }) => jobs.map(({ handler }) => handler));
     });
-    this.#revived = Promise.allSettled([reviving]);
-    return reviving;
   }
 
   /**

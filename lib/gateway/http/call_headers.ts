@@ -1,32 +1,16 @@
 import { parseDurationMs, SECOND } from "../../base/mod.ts";
-import type { ReleaseAffinity, RemoteCallOptions } from "../../rpc/routing/mod.ts";
-import type { Span, Tracer } from "../../rpc/mod.ts";
-import type { Step } from "../../rpc/recording/mod.ts";
-import type { Method } from "../../schema/mod.ts";
-import type { Grant } from "../access/mod.ts";
+import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
+import type { Tracer } from "../../rpc/mod.ts";
 import { quoted, refusal, type RequestRecorder, takesStream, traceOf } from "../http_mapping/mod.ts";
+import { type CallContext, type Target } from "./call_steps.ts";
 
 /** The default timeout of a non-streaming call. */
 export const PLAIN_TIMEOUT_MS = 30 * SECOND;
 
-/** The options that a request's headers give its call, and the gateway's span of it. */
-export interface CallContext {
-  readonly options: RemoteCallOptions;
-  readonly span: Pick<Span, "end"> | undefined;
-}
-
 /** Reads `traceparent`, `Cell-Trace` and `Cell-Timeout`. A client may shorten the method's deadline, and not lengthen it. */
 export function readCallHeaders(
   request: Request,
-  { service, name, method, grant, http, affinity, wait }: {
-    service: string;
-    name: string;
-    method: Method;
-    grant: Grant;
-    http?: Uint8Array | undefined;
-    affinity?: ReleaseAffinity | undefined;
-    wait?: Step | undefined;
-  },
+  { service, name, method, grant, http, affinity, wait }: Target,
   tracer: Tracer | undefined,
   recorder: RequestRecorder,
 ): CallContext {

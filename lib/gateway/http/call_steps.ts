@@ -9,14 +9,14 @@ import {
 } from "../../base/mod.ts";
 import { generalError, isUnplanned } from "../../rpc/call_conventions/mod.ts";
 import type { Step } from "../../rpc/recording/mod.ts";
-import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
+import { type ReleaseAffinity, type RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { causedBy, exampleBody, HttpError } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
-import type { CallContext } from "./call_headers.ts";
 import { nestedError, unstartedError, withoutQuotes } from "./outage_errors.ts";
 import type { StreamSlot } from "./service_clients.ts";
+import { type Span } from "../../rpc/mod.ts";
 
 const codecs = new WeakMap<Method, MethodCodec>();
 
@@ -34,6 +34,12 @@ export interface Target {
   readonly affinity?: ReleaseAffinity | undefined;
   /** See `RecordedCall.wait`. */
   readonly wait?: Step | undefined;
+}
+
+/** The options that a request's headers give its call, and the gateway's span of it. */
+export interface CallContext {
+  readonly options: RemoteCallOptions;
+  readonly span: Pick<Span, "end"> | undefined;
 }
 
 /** A call that takes or gives a stream. */

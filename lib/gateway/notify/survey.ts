@@ -46,10 +46,8 @@ export class Survey {
   }
 
   async #poll({ id, state }: Member): Promise<void> {
-    if (!this.#nodes.has(id)) {
-      this.#nodes.set(id, { agent: new PeerAgentConnection(id), tracker: new NodeReportTracker() });
-    }
-    const { agent, tracker } = this.#nodes.get(id)!;
+    const create = () => ({ agent: new PeerAgentConnection(id), tracker: new NodeReportTracker() });
+    const { agent, tracker } = this.#nodes.getOrInsertComputed(id, create);
     if (state === "failed") return agent.close();
     tracker.onAsked(performance.now());
     try {

@@ -35,7 +35,6 @@ export class HashedAssets {
   }
 
   #hashedIn(folder: string): ReadonlySet<string> {
-    if (!this.#ofFolder.has(folder)) this.#ofFolder.set(folder, hashedByLayout(this.root, folder));
-    return this.#ofFolder.get(folder)!;
+    return this.#ofFolder.getOrInsertComputed(folder, () => hashedByLayout(this.root, folder));
   }
 }
