@@ -1,5 +1,5 @@
 /**
- * Service discovery. `chooseDirectory` gives a client its `Directory`: `LocalDirectory` for this machine,
+ * Service discovery. `chooseDirectory` gives a client its `Directory`: `MachineDirectory` for this machine,
  * `BridgedDirectory` for a runtime that has only Unix sockets, or one from `../network/` or `../federation/`. `listInstances`
  * lists all that runs on this machine.
  *
