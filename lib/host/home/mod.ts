@@ -110,5 +110,4 @@ export * from "./service_names/sandboxed_name_files.ts";
 export * from "./sandbox_environment.ts";
 export { currentStage, ownStage, STAGE_VARIABLE, stageVariables } from "./own_stage.ts";
 export { appVariables, ownApp, ownScope, PREFIXED_VARIABLE } from "./own_app.ts";
-export { hasPrefixes, recordedPrefix, recordPrefix } from "./prefix_records.ts";
-export { hasStages, recordedStage, recordStage } from "./stage_records.ts";
+export { hasPrefixes, hasStages, recordedPrefix, recordedStage, recordPrefix, recordStage } from "./scope_records.ts";
