@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, Notifier } from "../../base/mod.ts";
 import type { Progress } from "../../service/agent_api/mod.ts";
 
 /** The maximum number of open progress streams. */
@@ -15,33 +15,16 @@ export interface ServiceProgress {
   readonly failure: (() => CellError) | undefined;
 }
 
-class Follower {
-  readonly backlog: Progress[] = [];
-  #wake: (() => void) | undefined;
-  #isWoken = false;
-
-  tell(progress: Progress): void {
-    this.backlog.push(progress);
-    if (this.backlog.length > BACKLOG_MAX) this.backlog.shift();
-    this.wake();
-  }
-
-  wake(): void {
-    this.#isWoken = true;
-    this.#wake?.();
-  }
-
-  /** Resolves with the next `wake`, or at once when there was one since it last resolved. */
-  async sleep(): Promise<void> {
-    if (!this.#isWoken) await new Promise<void>((resolve) => (this.#wake = resolve));
-    this.#wake = undefined;
-    this.#isWoken = false;
-  }
+/** A stream of `follow`, or a wait of `until`. */
+interface Follower {
+  readonly service: string;
+  readonly backlog: Progress[];
+  readonly woken: Notifier;
 }
 
 /** The progress streams of the clients that follow a deploy or another change of a service. */
 export class ProgressFollowers {
-  readonly #followers = new Map<string, Set<Follower>>();
+  readonly #followers = new Set<Follower>();
   #count = 0;
 
   get size(): number {
@@ -50,14 +33,16 @@ export class ProgressFollowers {
 
   /** Sends a progress message to the followers of a service. */
   tell(service: string, progress: Progress): void {
-    for (const follower of this.#followers.get(service) ?? []) follower.tell(progress);
+    for (const follower of this.#followers) {
+      if (follower.service !== service) continue;
+      if (follower.backlog.push(progress) > BACKLOG_MAX) follower.backlog.shift();
+      follower.woken.notify();
+    }
   }
 
   /** Wakes all followers after a state change, so that the streams of settled services end. */
   wake(): void {
-    for (const followers of this.#followers.values()) {
-      for (const follower of followers) follower.wake();
-    }
+    for (const { woken } of this.#followers) woken.notify();
   }
 
   /** Yields a service's progress until it has settled. Throws if the change fails. */
@@ -73,6 +58,7 @@ export class ProgressFollowers {
     try {
       yield { ...current().progress, message: "" };
       for (;;) {
+        const seen = follower.woken.count;
         const { progress, isSettled, failure } = current();
         yield* follower.backlog.splice(0);
         if (failure !== undefined) throw failure();
@@ -80,11 +66,11 @@ export class ProgressFollowers {
           yield { ...progress, message: "" };
           return;
         }
-        if (follower.backlog.length === 0) await follower.sleep();
+        if (follower.backlog.length === 0) await follower.woken.after(seen);
       }
     } finally {
       this.#count--;
-      this.#remove(service, follower);
+      this.#followers.delete(follower);
     }
   }
 
@@ -92,22 +78,15 @@ export class ProgressFollowers {
   async until(service: string, holds: () => boolean): Promise<void> {
     const follower = this.#add(service);
     try {
-      while (!holds()) await follower.sleep();
+      await holdsWithin(Infinity, holds, { changed: follower.woken });
     } finally {
-      this.#remove(service, follower);
+      this.#followers.delete(follower);
     }
   }
 
   #add(service: string): Follower {
-    const follower = new Follower();
-    const followers = this.#followers.get(service) ?? new Set();
-    this.#followers.set(service, followers.add(follower));
+    const follower: Follower = { service, backlog: [], woken: new Notifier() };
+    this.#followers.add(follower);
     return follower;
-  }
-
-  #remove(service: string, follower: Follower): void {
-    const followers = this.#followers.get(service);
-    followers?.delete(follower);
-    if (followers?.size === 0) this.#followers.delete(service);
   }
 }
