@@ -1,10 +1,13 @@
 import { toCellError } from "./errors.ts";
 
-/** Runs synchronous `work`, whose failure must not stop the caller. Logs an error as "`heading`: message". */
-export function logFailure(log: (line: string) => void, heading: string, work: () => void): void {
+/**
+ * Runs synchronous `work`, whose failure must not stop the caller. Logs an error as "`heading`: message", and then
+ * returns undefined.
+ */
+export function logFailure<T>(log: (line: string) => void, heading: string, work: () => T): T | undefined {
   try {
-    work();
+    return work();
   } catch (error) {
-    log(`${heading}: ${toCellError(error).message}`);
+    return void log(`${heading}: ${toCellError(error).message}`);
   }
 }

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { SECOND, toCellError } from "../../base/mod.ts";
+import { logFailure, SECOND } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { type Fleet, obeys } from "../../fleet/mod.ts";
 import type {
@@ -267,11 +267,6 @@ export class EventHubAdapter {
   }
 
   #read(service: string, sha256: string): PackageEvents | undefined {
-    try {
-      return { events: packageManifest(sha256).events };
-    } catch (error) {
-      this.log(`warn: ${service} gets no events: ${toCellError(error).message}`);
-      return undefined;
-    }
+    return logFailure(this.log, `warn: ${service} gets no events`, () => ({ events: packageManifest(sha256).events }));
   }
 }

@@ -286,12 +286,7 @@ export class ReleaseSandboxes {
    * gets the originals.
    */
   #resolverCopies(): SandboxPlan["copies"] {
-    try {
-      return renewResolverCopies();
-    } catch (error) {
-      this.log(`warn: copying the resolver's files: ${toCellError(error).message}`);
-      return undefined;
-    }
+    return logFailure(this.log, "warn: copying the resolver's files", renewResolverCopies);
   }
 
   /** A sandbox gets only folders that exist at its start. On a full disk, the site starts without this one. */

@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import { CellError, logFailure, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import { allPids } from "../../sys/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import type { LentLimits } from "../lent_limits.ts";
@@ -211,12 +211,7 @@ export class Limiter {
   }
 
   #attempt<T>(what: string, work: () => T): T | undefined {
-    try {
-      return work();
-    } catch (error) {
-      this.options.log(`error: ${what}: ${toCellError(error).message}`);
-      return undefined;
-    }
+    return logFailure(this.options.log, `error: ${what}`, work);
   }
 }
 
