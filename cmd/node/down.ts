@@ -127,7 +127,7 @@ async function untilGone(ending: readonly Ending[], hold: () => NameOwner[], lim
   const line = new ProgressLine();
   const left = (): NameOwner[] => {
     const held = hold();
-    const nameless = ending.filter(({ pid, startTicks }) => isRunning(pid, startTicks)).map(({ owner }) => owner)
+    const nameless = ending.filter(isRunning).map(({ owner }) => owner)
       .filter(({ instance }) => held.every((other) => other.instance !== instance));
     return [...held, ...nameless];
   };

@@ -32,7 +32,7 @@ function statusOf(worker: ProcessIdentity): ExitStatus | "running" {
   // Do not reap a pid that another process has reused. That process may be a child whose exit status the runtime needs.
   if (isPidReused(worker)) return UNSEEN;
   const status = reapChild(worker.pid);
-  if (status === "foreign") return isRunning(worker.pid, worker.startTicks) ? "running" : UNSEEN;
+  if (status === "foreign") return isRunning(worker) ? "running" : UNSEEN;
   return status;
 }
 

@@ -2,7 +2,7 @@ import { holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { allPids, commandOf } from "../../host/sys/mod.ts";
 import { holdsLostLock, isRunning } from "./process_scan.ts";
-import { identityOf, type ProcessIdentity, send } from "./signal.ts";
+import { identityOf, send } from "./signal.ts";
 
 /**
  * How long to wait for a stale agent to exit. Within this time it notices by itself that the home has another agent.
@@ -20,9 +20,5 @@ export async function evictStaleAgents(home: string): Promise<void> {
     pid !== process.pid && commandOf(pid).includes(NUCLEUS) && holdsLostLock(pid, home, `${NUCLEUS}.lock`)
   ).map(identityOf);
   for (const { pid } of former) send(pid, "SIGHUP");
-  await holdsWithin(GIVING_WAY_MS_MAX, () => !former.some(isThere), { intervalMs: POLL_MS });
-}
-
-function isThere({ pid, startTicks }: ProcessIdentity): boolean {
-  return isRunning(pid, startTicks);
+  await holdsWithin(GIVING_WAY_MS_MAX, () => !former.some(isRunning), { intervalMs: POLL_MS });
 }

@@ -44,14 +44,15 @@ export function findOrphans(home: string, livePids: ReadonlySet<number>): Orphan
     }
   }
   const isOrphan = ({ pid, instance, session }: InstanceProcess) =>
-    !attended.has(instance) && !isRunning(session, undefined) || abandonedTreeOf(pid) !== undefined;
+    !attended.has(instance) && !isRunning({ pid: session, startTicks: undefined }) ||
+    abandonedTreeOf(pid) !== undefined;
   return { workers, orphans: remaining.filter(isOrphan) };
 }
 
 /** Kills orphans. It checks each one's start time first, because pids are reused. */
 export function killOrphans(orphans: readonly InstanceProcess[]): void {
   for (const { pid, group, startTicks } of orphans) {
-    if (!isRunning(pid, startTicks)) continue;
+    if (!isRunning({ pid, startTicks })) continue;
     abandonedTreeOf(pid)?.kill();
     killGroup({ pid: group, startTicks: undefined });
   }
@@ -64,7 +65,7 @@ export function killOrphans(orphans: readonly InstanceProcess[]): void {
 function abandonedTreeOf(pid: number): ProcessTree | undefined {
   const root = treeRootOf(pid);
   const isAbandoned = root !== undefined && root.pid !== treeRootOf(process.pid)?.pid &&
-    !isRunning(root.pid, root.startTicks);
+    !isRunning(root);
   return isAbandoned ? new ProcessTree(root) : undefined;
 }
 
@@ -79,7 +80,7 @@ export async function awaitDrain(worker: Pick<WorkerProcess, "pid" | "startTicks
   const killAtMs = performance.now() + limitMs;
   await holdsWithin(Infinity, () => {
     const isAlive = !isPidReused(worker) &&
-      (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks));
+      (reapChild(worker.pid) === "running" || isRunning(worker));
     if (isAlive && performance.now() > killAtMs) killGroup(worker);
     return !isAlive;
   }, { intervalMs: POLL_MS });

@@ -27,7 +27,7 @@ beforeEach(() => {
 afterEach(async () => {
   for (const pid of started.splice(0)) {
     killGroup(identityOf(pid));
-    await until(() => !isRunning(pid, undefined), `process ${pid} to end`);
+    await until(() => !isRunning({ pid, startTicks: undefined }), `process ${pid} to end`);
   }
   for (const name of Object.keys(process.env)) if (!(name in saved)) delete process.env[name];
   Object.assign(process.env, saved);
@@ -95,7 +95,7 @@ test.skipIf(!HAS_PROC)("a worker leads a group, and whatever is in it ends with 
   processes.drain(HELLO);
   await until(() => exits.length === 1, "the worker to end");
   expect(exits[0]).toMatchObject({ signal: "SIGTERM" });
-  await until(() => !isRunning(child, undefined), "the child to end");
+  await until(() => !isRunning({ pid: child, startTicks: undefined }), "the child to end");
 });
 
 test.skipIf(!HAS_PROC)("a killed worker takes its group with it", async () => {
@@ -103,7 +103,7 @@ test.skipIf(!HAS_PROC)("a killed worker takes its group with it", async () => {
   spawn();
   const child = await until(() => Number(log().trim()), "the worker to have a child");
   processes.kill(HELLO);
-  await until(() => exits.length === 1 && !isRunning(child, undefined), "both to end");
+  await until(() => exits.length === 1 && !isRunning({ pid: child, startTicks: undefined }), "both to end");
   expect(exits[0]).toMatchObject({ signal: "SIGKILL" });
 });
 
@@ -152,7 +152,7 @@ test.skipIf(!HAS_PROC)(
       instanceProcesses(home).filter(({ group, command }) => group === leader && command[0] === "sleep").length;
     await until(() => sleepersOf(daemon) === 1, "the daemon to be there");
     process.kill(daemon, "SIGKILL");
-    await until(() => !isRunning(daemon, undefined), "the leader of the daemon's session to end");
+    await until(() => !isRunning({ pid: daemon, startTicks: undefined }), "the leader of the daemon's session to end");
     await until(() => sleepersOf(dead) === 2, "it to have children");
     process.kill(dead, "SIGKILL");
     const shell = Bun.spawn(["sh", "-c", "sleep 1004; true"], {
@@ -178,8 +178,11 @@ test.skipIf(!HAS_PROC)(
     expect(others.workers).toEqual([]);
     expect(others.orphans.map(({ pid }) => pid)).toEqual(found.orphans.map(({ pid }) => pid));
     killOrphans(found.orphans);
-    await until(() => found.orphans.every(({ pid }) => !isRunning(pid, undefined)), "the orphans to end");
-    for (const pid of [worker, shell.pid, elsewhere.pid]) expect(isRunning(pid, undefined)).toBe(true);
+    await until(
+      () => found.orphans.every(({ pid }) => !isRunning({ pid, startTicks: undefined })),
+      "the orphans to end",
+    );
+    for (const pid of [worker, shell.pid, elsewhere.pid]) expect(isRunning({ pid, startTicks: undefined })).toBe(true);
   },
 );
 
@@ -192,7 +195,7 @@ test.skipIf(!HAS_PROC)("a worker that is seen off ends by itself, and then its g
   writeFileSync(go, "");
   await seen;
   expect(existsSync(ended)).toBe(true);
-  expect(isRunning(worker, undefined)).toBe(false);
+  expect(isRunning({ pid: worker, startTicks: undefined })).toBe(false);
   await until(() => findOrphans(home, new Set()).orphans.length === 0, "its child to end");
 });
 
@@ -215,10 +218,13 @@ test.skipIf(!HAS_PROC)("a process group that the shell of a worker made for a jo
   const script = "set -m; true | sleep 1006 & echo; wait";
   const worker = await foreign(`bash -c '${script}' & wait`);
   const job = () => instanceProcesses(home).find(({ command }) => command[1] === "1006");
-  await until(() => job() !== undefined && !isRunning(job()!.group, undefined), "the job's leader to end");
+  await until(
+    () => job() !== undefined && !isRunning({ pid: job()!.group, startTicks: undefined }),
+    "the job's leader to end",
+  );
   expect(findOrphans(home, new Set([worker])).orphans).toEqual([]);
   process.kill(worker, "SIGKILL");
-  await until(() => !isRunning(worker, undefined), "the worker to end");
+  await until(() => !isRunning({ pid: worker, startTicks: undefined }), "the worker to end");
   killOrphans(findOrphans(home, new Set()).orphans);
   await until(() => job() === undefined, "the job to end with its worker");
 });
@@ -230,7 +236,7 @@ test.skipIf(!HAS_PROC)("who has got the pid of a worker that ended is left alone
   killGroup(before);
   askToEnd(before);
   await awaitDrain({ ...before, hasLostName: false });
-  expect(isRunning(pid, startTicks)).toBe(true);
+  expect(isRunning({ pid, startTicks })).toBe(true);
   expect(mayBeWorkerOf("hello@1", pid)).toBe(true);
   expect(mayBeWorkerOf("hello@2", pid)).toBe(false);
   expect(mayBeWorkerOf("hello@1", process.pid)).toBe(false);

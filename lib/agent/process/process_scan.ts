@@ -11,6 +11,7 @@ import {
   processEntry,
 } from "../../host/sys/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
+import type { ProcessIdentity } from "./signal.ts";
 
 /** An instance's worker, or a process that the worker has started. */
 export interface InstanceProcess extends ProcessEntry {
@@ -20,7 +21,7 @@ export interface InstanceProcess extends ProcessEntry {
 }
 
 /** Whether the process that had `pid` and `startTicks` still runs; without `startTicks` whether any has the pid. */
-export function isRunning(pid: number, startTicks: number | undefined): boolean {
+export function isRunning({ pid, startTicks }: ProcessIdentity): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {

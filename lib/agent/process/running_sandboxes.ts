@@ -3,7 +3,6 @@ import { type SandboxPlan, type StoredSandbox, storedSandboxes } from "../../hos
 import { type ContainerOrder, findRunningContainer } from "../../image/container/mod.ts";
 import { packagePath } from "../../package/mod.ts";
 import { isRunning } from "./process_scan.ts";
-import type { ProcessIdentity } from "./signal.ts";
 
 /** An instance that a command can enter. */
 export interface RunningInstance {
@@ -16,13 +15,12 @@ export interface RunningInstance {
 
 /** Returns the newest instance that has the sandbox of `task` and, if it is an image's, a ready program. */
 export function findInstance(task: SandboxPlan, sha256: string): RunningInstance | undefined {
-  const lives = ({ pid, startTicks }: ProcessIdentity): boolean => isRunning(pid, startTicks);
   for (const { plan, worker } of sandboxesBeside(task)) {
-    if (worker === undefined || !lives(worker)) continue;
+    if (worker === undefined || !isRunning(worker)) continue;
     if (plan.view === "own" && !plan.read.includes(packagePath(sha256))) continue;
     const found = plan.container && findRunningContainer(plan, worker.pid);
     if (plan.container !== undefined && found === undefined) continue;
-    const hasEnded = (): boolean => !lives(worker) || (found !== undefined && !lives(found.init));
+    const hasEnded = (): boolean => !isRunning(worker) || (found !== undefined && !isRunning(found.init));
     return { name: plan.instance, workerPid: worker.pid, container: found?.running, hasEnded };
   }
   return undefined;

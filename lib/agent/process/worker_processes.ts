@@ -170,7 +170,7 @@ export class WorkerProcesses {
     const isProgramGone = !this.hasProgram || new ProcessTree({ pid, startTicks }).kill();
     if (worker === this.launcher) return isProgramGone;
     this.kill();
-    return isProgramGone && !isRunning(worker.pid, worker.startTicks);
+    return isProgramGone && !isRunning(worker);
   }
 
   /** Resolves when `endRest` says that the worker is gone. */
@@ -207,7 +207,7 @@ export class WorkerProcesses {
  * its name has run no service code, so nothing is lost with it.
  */
 export function sweepSandboxes(): StoredSandbox[] {
-  const lives = (one: ProcessIdentity | undefined): boolean => one !== undefined && isRunning(one.pid, one.startTicks);
+  const lives = (one: ProcessIdentity | undefined): boolean => one !== undefined && isRunning(one);
   const stored = storedSandboxes();
   const kept = stored.filter(({ worker }) => lives(worker));
   for (const { worker, launcher, init } of stored) {
