@@ -55,9 +55,6 @@ export class LogFile {
   currentRequest: (() => string | undefined) | undefined;
   /** The paths of the log's files; undefined until the logs folder exists. */
   #paths: LogPaths | undefined;
-  readonly #takesOutput: boolean;
-  readonly #staysInPlace: boolean;
-  readonly #isRelayed: boolean;
   /** The descriptor of the open log file; undefined while the file cannot be opened. */
   #fd: number | undefined;
   /** Set by `guardOutput`. */
@@ -73,11 +70,8 @@ export class LogFile {
   readonly #partial = { stdout: "", stderr: "" };
 
   /** Throws INVALID_ARGUMENT if `instance` is not a valid log name. */
-  constructor(private readonly instance: string, options: LogFileOptions = {}) {
+  constructor(private readonly instance: string, private readonly options: LogFileOptions = {}) {
     assertLogName(instance);
-    this.#takesOutput = options.takesOutput ?? false;
-    this.#staysInPlace = options.staysInPlace ?? false;
-    this.#isRelayed = options.isRelayed ?? false;
     this.checkSize();
   }
 
@@ -153,7 +147,7 @@ export class LogFile {
    */
   checkSize(): void {
     this.#unchecked = 0;
-    if (this.#isRelayed) return;
+    if (this.options.isRelayed) return;
     try {
       this.#paths ??= logPaths(this.instance);
       if (this.#fd === undefined) this.#reopen(this.#paths);
@@ -186,7 +180,7 @@ export class LogFile {
     if (this.#lostLines > 0 || this.#isMidLine) text = this.#excuse() + text;
     const bytes = Buffer.from(text);
     try {
-      if (!this.#isRelayed) {
+      if (!this.options.isRelayed) {
         if (this.#fd === undefined || this.#paths === undefined) return this.#lostUnopened(lines, bytes.length);
         if (this.#size > 0 && this.#size + bytes.length > LOG_BYTES_MAX) this.#rotate(this.#paths);
       }
@@ -227,7 +221,7 @@ export class LogFile {
   }
 
   #rotate(paths: LogPaths): void {
-    if (this.#staysInPlace) {
+    if (this.options.staysInPlace) {
       this.#size = 0;
       // Check the size again, because the agent may have rotated the log since the last check.
       if (fstatSync(this.#fd!).size >= LOG_BYTES_MAX / 2) copyTruncate(paths, 2 * LOG_BYTES_MAX);
@@ -247,7 +241,7 @@ export class LogFile {
 
   #open(paths: LogPaths): number {
     const fd = openSync(paths.current, APPEND, LOG_MODE);
-    if (this.#takesOutput) this.#redirectOutput(fd);
+    if (this.options.takesOutput) this.#redirectOutput(fd);
     const { ino, size } = fstatSync(fd);
     this.#inode = ino;
     this.#size = size;
