@@ -1,6 +1,6 @@
-import { closeSync, openSync } from "node:fs";
+import { openSync } from "node:fs";
 import { arch, release, type } from "node:os";
-import { effectiveUserId, tryLockExclusive } from "../host/sys/mod.ts";
+import { effectiveUserId, ownedFile, tryLockExclusive } from "../host/sys/mod.ts";
 import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
 import { type Check, fail, ok, warn } from "./check.ts";
 
@@ -25,15 +25,13 @@ export const LIBC: Check = {
   name: "libc",
   run: () => {
     // Test locking on /dev/null. Any file that no other process locks would do.
-    const file = openSync("/dev/null", "r");
+    using file = ownedFile(openSync("/dev/null", "r"));
     try {
-      tryLockExclusive(file);
+      tryLockExclusive(file.fd);
       return ok("found, locks work");
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
       return fail(why, "install the C library that the binary was built for: glibc or, for the musl builds, musl");
-    } finally {
-      closeSync(file);
     }
   },
 };

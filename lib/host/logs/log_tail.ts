@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
-import { KIB } from "../../base/mod.ts";
+import { KIB, tolerating } from "../../base/mod.ts";
 import type { LogSegment } from "./log_segment.ts";
 import { type LogLine, parseLine } from "./log_line.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
@@ -111,14 +111,10 @@ export class LogTail implements Disposable {
   }
 
   #open(which: keyof LogPaths): boolean {
-    try {
-      const fd = openSync(this.#paths[which], "r");
-      this.#file = { fd, inode: fstatSync(fd).ino };
-      this.#head = headOf(fd);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-      return false;
-    }
+    const fd = tolerating(["ENOENT"], () => openSync(this.#paths[which], "r"));
+    if (fd === undefined) return false;
+    this.#file = { fd, inode: fstatSync(fd).ino };
+    this.#head = headOf(fd);
     this.#position = 0;
     return true;
   }

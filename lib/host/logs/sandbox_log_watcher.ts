@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, statSync } from "node:fs";
+import { ownedFile } from "../sys/mod.ts";
 import { LOG_BYTES_MAX } from "./log_file.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
 import { copyLog, copyTruncate, LOG_MODE } from "./copy_truncate.ts";
@@ -49,12 +50,8 @@ export class SandboxLogWatcher {
     const { size } = fstatSync(this.#fd);
     if (size < this.#position) this.#position = 0;
     if (size === this.#position) return;
-    const target = openSync(path, "a", LOG_MODE);
-    try {
-      this.#position += copyLog(this.#fd, target, this.#position, WATCHED_BYTES_MAX);
-    } finally {
-      closeSync(target);
-    }
+    using target = ownedFile(openSync(path, "a", LOG_MODE));
+    this.#position += copyLog(this.#fd, target.fd, this.#position, WATCHED_BYTES_MAX);
     if (size < WATCHED_BYTES_MAX) return;
     ftruncateSync(this.#fd);
     this.#position = 0;
