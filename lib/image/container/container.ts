@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import { filledTemplates, plainVariables, SECOND, toCellError, withSecretWords } from "../../base/mod.ts";
+import { filledTemplates, logFailure, plainVariables, SECOND, withSecretWords } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch, removeTree, type ResourceLimits, USUAL_SUBNET } from "../../host/sandbox/mod.ts";
 import { anonymousFile, ownsDevices, type ProcessEntry, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
@@ -284,11 +284,7 @@ export class Container {
   }
 
   #record(changes: string, start: Start): void {
-    try {
-      recordStart(changes, start);
-    } catch (error) {
-      this.log(`warn: recording the start of the container: ${toCellError(error).message}`);
-    }
+    logFailure(this.log, "warn: recording the start of the container", () => recordStart(changes, start));
   }
 
   #mountRoot(): Promise<RootView> {
@@ -315,11 +311,9 @@ export class Container {
 
   /** Lets `cell exec` enter the container from now on. */
   share(): void {
-    try {
+    logFailure(this.log, "warn: cell exec will not reach this instance", () => {
       recordRunningContainer(this.order.scratchFolder, { view: this.#view(), addresses: this.addresses });
-    } catch (error) {
-      this.log(`warn: cell exec will not reach this instance: ${toCellError(error).message}`);
-    }
+    });
   }
 
   /** Takes note of the program's output, for `advice`. */
