@@ -43,7 +43,7 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
       roleStats: () => this.#stats(),
       log,
     });
-    const orWarn = (act: () => unknown): void => logFailure(log, "warn", act);
+    const orWarn = (act: () => unknown): void => void logFailure(log, "warn", act);
     const save = () => orWarn(() => savedNodes = saveTable(files.tableFile, network, settings.isPublic, savedNodes));
     const adopt = () => orWarn(() => files.orphans().forEach((file) => dht.publications.adopt(file)));
     adopt();
