@@ -34,7 +34,7 @@ export function command(): AnyCommand {
 async function report(status: NodeStatus, isNew: boolean, json: true | undefined): Promise<void> {
   if (json) await printJson(status);
   else sayUp(status, isNew);
-  if (!json && isNew && status.services.length === 0) await sayWhatComes();
+  if (!json && isNew && status.services.length === 0) await sayWhatComes(status.node);
   warnOfNetwork(status);
 }
 
@@ -55,9 +55,11 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
  * Prints the cluster's services that this node will help to run, or else an example deploy. An agent that has
  * just started lists no such service until it has heard from the other nodes.
  */
-async function sayWhatComes(): Promise<void> {
+async function sayWhatComes(self: string): Promise<void> {
   await using agent = await connectToAgent();
-  const kept = (await keptAtOnce(agent)).filter(({ isPinned }) => !isPinned).map(({ name }) => name);
+  const kept = (await keptAtOnce(agent)).filter(({ isPinned, holders }) =>
+    !isPinned || holders.some(({ node }) => node === self)
+  ).map(({ name }) => name);
   if (kept.length > 0) say(`the cluster has ${nameList(kept)}; this node starts its share: cell status --all`);
   else say(stderrStyle().dim("Try: cell deploy hello.ts --instances 3"));
 }

@@ -42,7 +42,7 @@
  * entry is withdrawn when its process ends. No call to a service passes through this module, unless it is relayed.
  */
 export { type Condition, type LocalNode, type PeerCaller, SPECIES_CALLERS_MAX } from "./peer_api/mod.ts";
-export { Cluster } from "./lifecycle/mod.ts";
+export { Cluster, hasHadNetwork } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
 export type { BundleTransport, EventTransport } from "./network/mod.ts";
 export { AuthorityService } from "./authorities/mod.ts";

@@ -3,7 +3,7 @@ import { open, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { ByteReader, ByteWriter, CellError, ifWellFormed, isDiskFull, KIB, MS, toCellError } from "../base/mod.ts";
 import { flushDriveCache, syncPath } from "../host/sys/mod.ts";
-import type { StoredEntry } from "./core/mod.ts";
+import { isPinned, readRecord, serviceOf, type StoredEntry } from "./core/mod.ts";
 
 const MAGIC = "cell fleet records";
 const FORMAT = 1;
@@ -49,6 +49,18 @@ export function readRecordFile(path: string): StoredRecords | undefined {
     at = isWhole ? end : at + 1;
   }
   return { cluster: head.cluster, entries };
+}
+
+/** Returns the services that have no placement, according to the file. Throws like `readRecordFile`. */
+export function pinnedServicesIn(path: string): Set<string> {
+  const pinned = new Set<string>();
+  for (const { kind, bytes } of readRecordFile(path)?.entries ?? []) {
+    const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
+    if (record?.body.kind !== "size") continue;
+    if (isPinned(record.body)) pinned.add(serviceOf(record));
+    else pinned.delete(serviceOf(record));
+  }
+  return pinned;
 }
 
 /**

@@ -53,6 +53,30 @@ test("a backup that is made while the agent and a service write brings both back
   expect(found).toBeLessThanOrEqual(counts.at(-1)! + 2);
 });
 
+test("a backup without keys brings back variables, also for a rollback, but no secret", async () => {
+  await using machine = await NodeMachine.up();
+  const source = `export function word(): string { return process.env["WORD"] + "/" + process.env["TOKEN"]; }`;
+  await machine.deploy("plain", source, ["--env", "WORD=one"]);
+  await machine.deploy("plain", source, ["--env", "WORD=two"]);
+  await machine.deploy("guarded", source, ["--env", "WORD=three"]);
+  const setToken = (stdin: string) => machine.cell(["secret", "set", "guarded", "TOKEN"], { stdin });
+  expect(await setToken("old")).toMatchObject({ exit: 0 });
+  const file = join(machine.folder, "node.backup");
+  expect((await machine.cell(["backup", file])).stderr).toContain("the secrets or variables of guarded\n");
+  await machine.ok(["down"]);
+
+  rmSync(machine.home, { recursive: true });
+  await machine.ok(["restore", file]);
+  expect(readdirSync(join(machine.home, "sealed"))).not.toContain("seal.key");
+  expect((await machine.cell(["up"])).stderr).toContain("2 services");
+  expect(await machine.call<string>("plain", "word")).toBe("two/undefined");
+  await machine.ok(["rollback", "plain"]);
+  expect(await machine.call<string>("plain", "word")).toBe("one/undefined");
+  await until(async () => (await machine.cell(["health"])).stdout.includes("cell secret set"), "health to fail");
+  expect(await setToken("new")).toMatchObject({ exit: 0 });
+  expect(await machine.call<string>("guarded", "word")).toBe("three/new");
+});
+
 test("an agent ends a restore that was interrupted before it reads what was deployed", async () => {
   await using machine = await NodeMachine.up();
   await machine.deploy("counter", COUNTER);

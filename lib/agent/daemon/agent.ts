@@ -135,7 +135,7 @@ export class Agent implements AgentProcess {
       ...kept.leases.node?.findings() ?? [],
       ...this.parts.backup.findings(),
       ...kept.images.findings(),
-      ...kept.adopter.findings(),
+      ...kept.findings(),
       ...await events.eventFindings(),
       ...cluster.findings(),
     ];

@@ -1,8 +1,18 @@
 import { CellError, succeeds } from "../../base/mod.ts";
 import { type Variables, WITHHELD_KEY_MARK } from "../../fleet/artifacts/mod.ts";
-import type { Cluster } from "../../cluster/mod.ts";
-import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, obeys, SecretMerger } from "../../fleet/mod.ts";
-import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
+import { type Cluster, hasHadNetwork } from "../../cluster/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import {
+  DesiredStateEditor,
+  type Fleet,
+  FleetDriver,
+  FleetService,
+  isPinned,
+  obeys,
+  pinnedServicesIn,
+  SecretMerger,
+} from "../../fleet/mod.ts";
+import { keysDirectory, type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { DataLeases, type DataOptions } from "../copies/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../../state/mod.ts";
 import { FleetArtifacts } from "./orders/fleet_artifacts.ts";
@@ -52,12 +62,13 @@ export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" |
 }
 
 /**
- * Returns the kept services without a running worker. A starting agent holds them back until it has the cluster's
- * current records.
+ * Returns the cluster's services without a running worker. A starting agent holds them back until it has the current
+ * records. A single machine starts its pinned services at once, because no other node can have changed them.
  */
 export function heldBackOf(services: readonly StoredService[], running: readonly string[]): Set<string> {
   const kept = services.filter(({ releases }) => releases.some(({ marks }) => marks.kept !== undefined));
-  return new Set(kept.map(({ name }) => name).filter((name) => !running.includes(name)));
+  const held = new Set(kept.map(({ name }) => name)).difference(new Set(running));
+  return held.size === 0 || hasHadNetwork(keysDirectory()) ? held : held.difference(pinnedServicesIn(recordsFile()));
 }
 
 /**
@@ -125,7 +136,7 @@ export class FleetWiring {
     const deploys = new DeployChecks(local, cluster, fleet, artifacts, host.files);
     this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     const { editor, takeover } = this;
-    this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, log });
+    this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, heldBack, log });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.handlers = this.#createHandlers(deploys, merger);
 
@@ -256,6 +267,15 @@ export class FleetWiring {
     const phase = this.fleet.desiredState(service)?.code.phase;
     const isRollingOut = phase && phase === "rolling";
     return { ...variables, ...provenVariables(release, isRollingOut) };
+  }
+
+  /** The findings of the adoption, and the pinned services that are still held back. No other node stands in for them. */
+  findings(): KnownFinding[] {
+    const starting = [...this.options.heldBack].filter((service) => {
+      const size = this.fleet.desiredState(service)?.size;
+      return size !== undefined && isPinned(size) && !size.isStopped;
+    }).map((service) => ({ code: "service-starting", service, text: "it waits for the cluster's records" } as const));
+    return [...this.adopter.findings(), ...starting];
   }
 
   /** Whether a service has data on this node, or may have. */

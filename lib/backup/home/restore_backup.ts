@@ -12,6 +12,7 @@ import { doubtText } from "./moment/mod.ts";
 import { recoverRestore, replaceHome, runToEnd, stageIn } from "./replace_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
 import { keptServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
+import { lockVariables } from "./contents/sealed_settings.ts";
 import { DATA } from "./contents/service_data.ts";
 import { storesIn } from "./contents/store_list.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
@@ -105,6 +106,7 @@ async function restore(file: string): Promise<RestoredBackup> {
   const { filled, hasData, replaced } = await replaceWith(async (stage) => {
     const unpacked = await unpackBackup(file, stage);
     await migrateHome(stage, (line) => ofMigration.push(line));
+    lockVariables(stage);
     return { ...unpacked, services: servicesIn(stage), kept: keptServicesIn(stage) };
   });
   const { node, createdAt, marksDoubts, doubts, services, kept } = filled;

@@ -15,6 +15,7 @@ import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
 import { sealedServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
+import { unlockVariables } from "./contents/sealed_settings.ts";
 import { STORE_SNAPSHOT } from "./contents/store_snapshot.ts";
 import { STORES } from "./contents/store_list.ts";
 
@@ -62,6 +63,7 @@ export async function writeBackup(
     const folder = partial.path;
     const complete = join(folder, "backup");
     const warnings: string[] = [];
+    const unlocked = keys ? new Set<string>() : unlockVariables(folder);
     {
       using writer = new ArchiveWriter(complete, { node: nodeName(), createdAt: Date.now(), marksDoubts: true });
       await using dataSources = new DataSources(file);
@@ -80,9 +82,9 @@ export async function writeBackup(
       writer.end();
     }
     const services = servicesIn(folder);
-    const sealed = keys ? [] : sealedServicesIn(folder);
+    const sealed = keys ? [] : sealedServicesIn(folder, unlocked);
     if (sealed.length > 0) {
-      warnings.push(`without --keys it cannot open the variables and secrets of ${sealed.join(", ")}`);
+      warnings.push(`without --keys it cannot open the secrets or variables of ${sealed.join(", ")}`);
     }
     if (!keys) warnings.push(...signingKeysAtStake(), ...notifyUrlsAtStake(), ...await ownCertificatesAtStake());
     await checkBackup(complete);

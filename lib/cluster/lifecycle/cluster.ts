@@ -39,6 +39,9 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 import { ClusterOverview } from "./cluster_overview.ts";
 import { SerialQueue } from "./serial_queue.ts";
 
+const CLUSTER_FILE = "cluster.json";
+const MEMBERS_FILE = "members.json";
+
 /** The settings and dependencies of `Cluster`. */
 export interface ClusterOptions {
   /** The folder of the keys: `$CELL_HOME/keys`. */
@@ -77,7 +80,7 @@ export class Cluster {
 
   constructor(private readonly options: ClusterOptions) {
     const { keys, log, settings } = options;
-    this.#file = new ClusterFile(join(keys, "cluster.json"), log);
+    this.#file = new ClusterFile(join(keys, CLUSTER_FILE), log);
     this.#identity = new IdentityStore(keys, settings.id, log);
     this.#joinDialer = joinDialerOf(settings.network);
     this.tokens = new Tokens(this.#file, seekKeyOf);
@@ -91,7 +94,7 @@ export class Cluster {
   }
 
   get #membersFile(): string {
-    return join(this.options.keys, "members.json");
+    return join(this.options.keys, MEMBERS_FILE);
   }
 
   /** This node's name: from its certificate while the network is on, otherwise from node.toml. */
@@ -505,4 +508,9 @@ export class Cluster {
       () => this.options.tell(isOnline),
     );
   }
+}
+
+/** Whether the node with the folder `keys` has ever turned its network on. */
+export function hasHadNetwork(keys: string): boolean {
+  return [CLUSTER_FILE, MEMBERS_FILE].some((name) => existsSync(join(keys, name)));
 }

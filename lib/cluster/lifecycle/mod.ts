@@ -7,4 +7,4 @@
  * `cluster_overview.ts` gives callers the status, the members and the instances, also while the network is off. Each instance
  * comes with the estimated round trip to its node.
  */
-export { Cluster } from "./cluster.ts";
+export { Cluster, hasHadNetwork } from "./cluster.ts";

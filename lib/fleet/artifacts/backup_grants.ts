@@ -87,3 +87,26 @@ export function takeBackupGrants(folder: string, backup: SealKey, node: SealKey)
     if (writer && envelope.shareWith({ ...writer, sealKey: node.publicKey }, backup)) store.putEnvelope(envelope);
   }
 }
+
+/**
+ * Copies the variables of `services` from the folder `from` to `to`, sealed for `backup` in place of `node`. Returns the
+ * settings that `backup` then opens whole, because they have no secrets.
+ */
+export function grantVariables(
+  { from, to }: { readonly from: string; readonly to: string },
+  services: ReadonlySet<string>,
+  node: SealKey,
+  backup: SealKey,
+): Set<string> {
+  const store = new EnvelopeStore(from);
+  const whole = new Set<string>();
+  for (const id of store.names()) {
+    const list = store.list(id);
+    const envelope = list?.env !== undefined && services.has(list.service) ? store.envelope(list.env) : undefined;
+    const reader = envelope?.readers.find(({ sealKey }) => Buffer.compare(sealKey, node.publicKey) === 0);
+    if (reader === undefined || !envelope!.shareWith({ ...reader, sealKey: backup.publicKey }, node)) continue;
+    new EnvelopeStore(to).putEnvelope(envelope!);
+    if (list!.secrets.length === 0) whole.add(id);
+  }
+  return whole;
+}

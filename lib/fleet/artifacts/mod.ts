@@ -33,11 +33,11 @@
  */
 export { Envelope, type Reader } from "./secret_envelope.ts";
 export { ArtifactManager, type Spread } from "./artifact_manager.ts";
-export { takeBackupGrants } from "./backup_grants.ts";
+export { grantVariables, takeBackupGrants } from "./backup_grants.ts";
 export { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 export { homePackageStore } from "./home_package_store.ts";
 export { decrypt, encrypt } from "./cipher.ts";
-export { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
+export { SEAL_KEY_FILE, SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
 export { openSettingsIn, type SettingsChange, type Variables } from "./sealed_settings.ts";
 export type { ArtifactSet, ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";
 export { WITHHELD_KEY_MARK } from "./withheld_key.ts";

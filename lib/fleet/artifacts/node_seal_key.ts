@@ -8,7 +8,9 @@ import { decrypt, encrypt, KEY_BYTES, TAG_BYTES } from "./cipher.ts";
 /** The size of a wrapped key: an ephemeral public key, followed by the encrypted key. */
 export const WRAPPED_BYTES = KEY_BYTES + KEY_BYTES + TAG_BYTES;
 
-const FILE = "seal.key";
+/** The name of the key's file. */
+export const SEAL_KEY_FILE = "seal.key";
+
 const PURPOSE = "cell sealed key 1";
 /** The DER prefix before the 32 bytes of an X25519 key (RFC 8410). */
 const PRIVATE_PREFIX = Uint8Array.fromHex("302e020100300506032b656e04220420");
@@ -34,7 +36,7 @@ export class SealKey {
    * `readKeyFile`.
    */
   static load(folder: string): SealKey {
-    const path = join(folder, FILE);
+    const path = join(folder, SEAL_KEY_FILE);
     if (readKeyFile(path, KEY_BYTES) === undefined) createFile(path, randomBytes(KEY_BYTES));
     const secret = readKeyFile(path, KEY_BYTES);
     if (secret?.length === KEY_BYTES) return new SealKey(secret);

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, statSync, utimesSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, type Stats, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { DAY, ifWellFormed, MINUTE, tolerating } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
@@ -54,9 +54,14 @@ export class EnvelopeStore {
     return asEnvelope(this.read(id), id);
   }
 
+  /** The names of all files. */
+  names(): string[] {
+    return tolerating(["ENOENT"], () => readdirSync(this.folder)) ?? [];
+  }
+
   /** All intact envelopes. */
   envelopes(): Envelope[] {
-    return (tolerating(["ENOENT"], () => readdirSync(this.folder)) ?? []).flatMap((id) => this.envelope(id) ?? []);
+    return this.names().flatMap((id) => this.envelope(id) ?? []);
   }
 
   /** Stores a list durably; returns its id. Throws as `replaceFile`. */
@@ -86,8 +91,9 @@ export class EnvelopeStore {
 
   /** The services that have a file of waiting settings, however old. */
   waitingServices(): string[] {
-    const names = tolerating(["ENOENT"], () => readdirSync(this.folder)) ?? [];
-    return names.filter((name) => name.endsWith(WAITING_SUFFIX)).map((name) => name.slice(0, -WAITING_SUFFIX.length));
+    return this.names().filter((name) => name.endsWith(WAITING_SUFFIX)).map((name) =>
+      name.slice(0, -WAITING_SUFFIX.length)
+    );
   }
 
   /** Stores a service's pending settings, or deletes them if `waiting` is undefined. Throws like `replaceFile`. */
@@ -117,8 +123,7 @@ export class EnvelopeStore {
    * Removes old files of encrypted settings, except those that `lists` or the secrets pending a first deploy refer to.
    */
   prune(lists: ReadonlySet<string>): void {
-    if (!existsSync(this.folder)) return;
-    const names = readdirSync(this.folder).filter((name) => !name.endsWith(RETAINED_SUFFIX));
+    const names = this.names().filter((name) => !name.endsWith(RETAINED_SUFFIX));
     const waiting = this.waitingServices().flatMap((service) => {
       const settings = this.waiting(service)?.settings;
       return settings === undefined ? [] : [service + WAITING_SUFFIX, service + APP_SUFFIX, settings];

@@ -38,6 +38,8 @@ export interface AdopterOptions {
   readonly editor: DesiredStateEditor;
   readonly artifacts: FleetArtifacts;
   readonly takeover: TakeoverSettings;
+  /** See `heldBackOf`. */
+  readonly heldBack: ReadonlySet<string>;
   log(line: string): void;
 }
 
@@ -108,7 +110,10 @@ export class Adopter {
 
   /** The services that are this node's own, and those that are pinned to an id that it no longer has. */
   #waiting(): string[] {
-    return this.options.local.supervisor.deployed.all().filter(isAdoptable)
+    const { local: { supervisor, store }, heldBack } = this.options;
+    return [...supervisor.deployed.all(), ...[...heldBack].flatMap((name) => store.service(name) ?? [])].filter(
+      isAdoptable,
+    )
       .filter((stored) => !hasKeptActive(stored) || this.#formerId(stored) !== undefined).map(({ name }) => name);
   }
 
@@ -125,7 +130,7 @@ export class Adopter {
   async #adopt(service: string): Promise<void> {
     const { local, fleet, editor, artifacts, takeover, log } = this.options;
     const { view } = await fleet.opened(`adopting ${service}`);
-    const stored = local.supervisor.deployed.get(service);
+    const stored = local.store.service(service);
     const formerId = stored && this.#formerId(stored);
     if (formerId !== undefined) return await editor.repin(service, formerId, view.self.id);
     const own = takeover.settingsOf(service);

@@ -241,7 +241,12 @@ export class OrderExecutor implements SupervisorPort {
     const request = { service, package: release.package, mode: "deploy" } as const;
     // Damage must not fail a trial or a hook, because that result is final.
     const isResumed = !isFailing && ordered?.role === "active" && ordered.marks.beforeRelease === undefined;
-    const code = await this.#obtainCode(request, order, stored === undefined ? order.isFailover === true : isResumed);
+    const code = await this.#obtainCode(request, order, stored === undefined ? order.isFailover === true : isResumed)
+      .catch((error: unknown) => {
+        // No other node stands in for a pinned service, so it has to show as down here, with the reason.
+        if (isResumed && !order.isStopped && order.where.some(isPin)) this.resume(service);
+        throw error;
+      });
     if (isResumed) setTimeout(() => this.#repairUnverified(service), VERIFY_AFTER_MS).unref();
     await local.roles.assertFits(request, this.#stored(service));
     const kept = { number: release.number, id: release.id };

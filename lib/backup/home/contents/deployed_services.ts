@@ -56,19 +56,18 @@ export function servicesIn(folder: string): string[] {
   return stateIn(folder).map(({ name }) => name);
 }
 
-/** Returns the services in the `state.db` of `folder` whose variables and secrets are encrypted with the node's key. */
-export function sealedServicesIn(folder: string): string[] {
-  return servicesWith(folder, "sealed");
+/** Returns the services in the `state.db` of `folder` that have encrypted settings other than those in `unlocked`. */
+export function sealedServicesIn(folder: string, unlocked: ReadonlySet<string>): string[] {
+  return servicesWith(folder, ({ sealed }) => sealed !== undefined && !unlocked.has(sealed));
 }
 
 /** Returns the services in the `state.db` of `folder` that belong to the cluster. */
 export function keptServicesIn(folder: string): string[] {
-  return servicesWith(folder, "kept");
+  return servicesWith(folder, ({ kept }) => kept !== undefined);
 }
 
-function servicesWith(folder: string, mark: keyof ReleaseMarks): string[] {
-  return stateIn(folder).filter(({ releases }) => releases.some(({ marks }) => marks[mark] !== undefined))
-    .map(({ name }) => name);
+function servicesWith(folder: string, isMeant: (marks: ReleaseMarks) => boolean): string[] {
+  return stateIn(folder).filter(({ releases }) => releases.some(({ marks }) => isMeant(marks))).map(({ name }) => name);
 }
 
 /**
