@@ -2,6 +2,7 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import type { InstanceSandbox } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
+import { untilAdopted } from "../fixtures/adopted_services.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 import { AFTER_STOP, install } from "../fixtures/upgrade_methods.ts";
 
@@ -30,6 +31,7 @@ withOldBinaries("a service of 5e40779 goes on without a sandbox until its next d
   await node.up();
   await node.deploy("writer", WRITER);
   await AFTER_STOP.run(node);
+  await untilAdopted("writer", node);
   const canWrite = () => node.call<boolean>("writer", "canWrite", `${node.home}/note`);
   expect(await canWrite()).toBe(true);
   expect((await node.cell(["doctor"])).stdout).toContain("none for writer, deployed before Cell had one");
