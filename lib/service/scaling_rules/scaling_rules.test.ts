@@ -39,7 +39,7 @@ test("the longest rules fit into a size record, and mean the same after it", () 
     cooldownMs: 0,
     nearMs: 20,
     timeZone: "America/Argentina/ComodRivadavia",
-    minReplicasAt: Object.fromEntries(Array.from({ length: 8 }, (_, hour) => [`mon,sun 0${hour}:30-24:00`, hour])),
+    minReplicasAt: Object.fromEntries(Array.from({ length: 8 }, (_, hour) => [`Mon-Thu,Sun 0${hour}:30-24:00`, hour])),
   };
   const bytes = encodeRules({ rules, fixedAfter: 3 });
   expect(bytes.length).toBeLessThanOrEqual(200);

@@ -30,7 +30,11 @@ export function parseHours(text: string): Hours | undefined {
 export function formatHours({ days, from, until }: Hours): string {
   const two = (count: number): string => String(count).padStart(2, "0");
   const times = [from, until].map((minute) => `${two(Math.floor(minute / 60))}:${two(minute % 60)}`);
-  return `${[...days].sort().map((day) => DAYS[day]!.slice(0, 3)).join(",")} ${times.join("-")}`;
+  const names = [...days].sort().map((day) => {
+    const isInsideRange = days.has(day - 1) && days.has(day + 1);
+    return isInsideRange ? "-" : DAYS[day]!.slice(0, 3).replace(/./, (letter) => letter.toUpperCase());
+  });
+  return `${names.join().replace(/,(-,)+/g, "-")} ${times.join("-")}`;
 }
 
 /** Whether the runtime knows a time zone, such as `Europe/Berlin`. */
