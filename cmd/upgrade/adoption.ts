@@ -1,8 +1,7 @@
 /** Checks that the cluster can adopt the services that nodes of 0.4.0 have as their own, and waits until it has. */
 import { CellError, nameList, PINNED_NODES_MAX, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { OLD_SPECIES_MAX } from "../../lib/fleet/core/mod.ts";
-import { roleOf } from "../../lib/package/mod.ts";
-import type { Member } from "../../lib/service/agent_api/mod.ts";
+import type { DeployPreview, Member } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, askNodes, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { lineOf } from "../../lib/service/findings/mod.ts";
 import { STATUS_MS_MAX } from "./through_agent.ts";
@@ -61,19 +60,26 @@ async function deploymentsOn(members: readonly Member[]): Promise<Deployment[]> 
     async (agent, member) =>
       await Promise.all((await agent.status()).services.map(async ({ name: service, releases }) => {
         const packages = releases.filter(({ role }) => role === "active").map((one) => one.package);
-        const isOwn = !packages.some(roleOf) && (await agent.releases(service)).length > 0;
         // A package from a registry has no guards, and stays its node's own.
-        return isOwn && await agent.guards(service) !== null ? [{ service, member, packages }] : [];
+        if ((await agent.releases(service)).length === 0 || await agent.guards(service) === null) return [];
+        // So does a role. Only its node can tell, because this machine may lack the package.
+        const one = { service, member, packages };
+        return (await previewOf(agent, one).catch(() => undefined))?.role === undefined ? [one] : [];
       })),
     STATUS_MS_MAX,
   );
   return answers.flatMap(({ value }) => value?.flat() ?? []);
 }
 
+/** Returns what a deploy of the same package without variables would change. */
+function previewOf(agent: AgentClient, { service, packages }: Deployment): Promise<DeployPreview> {
+  return agent.previewDeploy({ service, package: packages.at(-1)!, mode: "deploy", env: {}, force: true });
+}
+
 /** Returns a checksum for each "variable NAME" and "secret NAME". Throws for an image without a shell. */
-async function checksums(agent: AgentClient, { service, packages }: Deployment): Promise<Map<string, string>> {
-  const request = { service, package: packages.at(-1)!, mode: "deploy", env: {}, force: true } as const;
-  const preview = await agent.previewDeploy(request);
+async function checksums(agent: AgentClient, deployment: Deployment): Promise<Map<string, string>> {
+  const { service } = deployment;
+  const preview = await previewOf(agent, deployment);
   const keys = preview.changes.flatMap(({ key }) => key.startsWith("env.") ? key.replace("env.", "variable ") : [])
     .concat((await agent.secrets(service)).map(({ name }) => `secret ${name}`));
   const command = ["/bin/sh", "-c", SCRIPT, "sh", ...keys.map((key) => key.split(" ")[1]!)];

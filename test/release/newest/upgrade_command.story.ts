@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { toCellError } from "../../../lib/base/mod.ts";
 import { connectService } from "../../../lib/service/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
+import { FREE_PORTS } from "../../gateway/test_gateway.ts";
 import { BINARY, type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { runs } from "../../upgrade/binaries.ts";
 import { deployTelling, setToken, startsOf, tellingSource, untilAdopted } from "../fixtures/adopted_services.ts";
@@ -59,6 +60,8 @@ test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) 
         .then(() => Promise.all(cluster.nodes.map((node) => setToken(node, "spread", "shared")))),
       deployTelling(cid, "kept", "one", "--keep", "2").then(() => deployStock(cid, ["copies = 3"])),
     ]);
+    // Roles stay their nodes' own, and may differ. The node on which the command runs lacks their package.
+    await Promise.all([bob, cid].map((node) => node.ok(["deploy", "gateway", ...FREE_PORTS, "--hosts", node.name])));
     await untilVoting(ann, 3);
     await untilInSync(ann, 3);
     await untilHealthy(ann, "--all");
