@@ -20,6 +20,15 @@ test("one service is released without a record, and its failure is thrown as it 
   expect(cluster.changes).toEqual([]);
 });
 
+test("a deploy to the node succeeds if the cluster adopts the service meanwhile", async () => {
+  await using cluster = new FakeCluster();
+  cluster.isAdopting = true;
+  await cluster.deploy(cluster.service("web", "", { kind: "node" }));
+  expect(cluster.events.find(({ kind }) => kind === "outcome")).toMatchObject({
+    outcome: { package: cluster.running.get("web") },
+  });
+});
+
 test("only a trial that has ended without a request is a finding", async () => {
   await using cluster = new FakeCluster();
   const noteCount = async (path: string, options: DeployOptions = {}): Promise<number> => {

@@ -1,5 +1,5 @@
 import { CellError, nameList, onOption, sum } from "../../base/mod.ts";
-import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
+import type { KeepAnswer, KeptRelease, KeptService } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { fileFindings, lineOf } from "../../service/findings/mod.ts";
 import {
@@ -126,7 +126,7 @@ function outcomeOf(
   const { keep, wanted, up, holders, undone, releases, notes } = kept;
   return {
     ...answer,
-    package: releases.find((release) => release.id === id)?.package ?? null,
+    package: releases.find((release) => hasId(release, id))?.package ?? null,
     keep,
     wanted,
     up: isDetached ? null : up,
@@ -138,6 +138,11 @@ function outcomeOf(
     notes,
     undone: undone?.release === answer.release ? undone : null,
   };
+}
+
+/** An `ownAnswer` has the number as its id, and the cluster may have adopted the service during that deploy. */
+function hasId(release: KeptRelease | undefined, id: string): boolean {
+  return release?.id === id || String(release?.number) === id;
 }
 
 /** Throws if the release was undone or replaced by another release. */
@@ -152,7 +157,7 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
       `${name}: release ${release} ${outcome}\nIt failed on ${undone.node}: ${undone.reason}${log}`,
     );
   }
-  if (kept.releases[0]?.id === id) return;
+  if (hasId(kept.releases[0], id)) return;
   const other = kept.release === release ? "another release of this number" : `release ${kept.release}`;
   const found = `${kept.release === null ? "no release" : other} runs`;
   throw new RolloutError(`${name}: another change has superseded release ${release}; ${found}`);

@@ -48,6 +48,8 @@ export class FakeCluster implements AsyncDisposable {
   /** The name of the application's folder. */
   checkout = "shop";
   isLocked = false;
+  /** Whether the cluster adopts a service that is deployed to the node, before the deploy looks at it. */
+  isAdopting = false;
   readonly #before = new Map<string, string | undefined>();
   /** The services that were deployed to the node, and not to the cluster. */
   readonly #own = new Set<string>();
@@ -150,7 +152,7 @@ export class FakeCluster implements AsyncDisposable {
       portNews: async () => null,
       look: async () => this.reports.length > 1 ? this.reports.shift() : this.reports[0] ?? [],
       deployScaled: async (request: DeployRequest) => {
-        this.#own.add(request.service);
+        if (!this.isAdopting) this.#own.add(request.service);
         return this.#run("deploy", request.service, request.package);
       },
       previewKeep: preview,
@@ -210,7 +212,7 @@ export class FakeCluster implements AsyncDisposable {
   #kept(name: string): Partial<KeptService> | null {
     const id = this.running.get(name);
     if (id === undefined || this.#own.has(name)) return null;
-    const releases = [{ id, package: id } as KeptRelease];
+    const releases = [{ id, number: 1, package: id } as KeptRelease];
     const isStopped = this.stopped.has(name);
     return {
       name,
