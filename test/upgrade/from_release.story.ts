@@ -52,7 +52,7 @@ export const take = method({ on: "found" }, (): void => {
 });`;
 
 test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) !== undefined)(
-  "the newest release still has its events, store and kept services when it is put back after this build's agent, and an undone change is named",
+  "the newest release still has its events, store, services and a change made meanwhile when it is put back after this build's agent",
   async () => {
     const old = await releasedBinary(NEWEST_RELEASE);
     await using vps = new ClusterNode("vps");
@@ -71,7 +71,9 @@ test.skipIf(process.platform !== "linux" || whyNoReleasedBinary(NEWEST_RELEASE) 
     await until(() => existsSync(file("waiting")), "the new agent to restart mail", 2 * MINUTE);
     await vps.ok(["stop", "spare"]);
     writeFileSync(file("go"), "");
-    expect((await upgrade).stderr).toMatch(/was put back, and is healthy.*undone the changes to spare/);
+    // Both versions have one format of the state, so no backup of it is restored.
+    expect((await upgrade).stderr).toEndWith("was put back, and is healthy\n");
+    expect((await vps.status()).services).toContainEqual(expect.objectContaining({ name: "spare", state: "stopped" }));
     expect(statSync(`/proc/${await vps.agentPid()}/exe`).size).toBe(statSync(old).size);
     expect(await Bun.file(join(vps.home, "upgrade/before.json")).json()).toMatchObject({ isInStore: true });
     writeFileSync(file("open"), "");
