@@ -1,10 +1,11 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { discardedFiles, replacesContainer, type ServicePlace } from "../../lib/deploy/verification/mod.ts";
+import { discardedFiles, replacesContainer } from "../../lib/deploy/verification/mod.ts";
 import { type Context, report } from "../../lib/deploy/model/mod.ts";
 import { confirm } from "../terminal/confirm.ts";
 
 /** A service that goes back to the release `to`, or else to the one before the current release. */
-export interface RolledBack extends ServicePlace {
+export interface RolledBack {
+  readonly service: string;
   readonly to: number | undefined;
 }
 
@@ -19,7 +20,7 @@ export async function confirmDiscard(
 ): Promise<void> {
   const asked: string[] = [];
   // A rollback is an emergency, so a node that does not answer is no reason to ask.
-  const { findings } = await discardedFiles(context.agent, services);
+  const { findings } = await discardedFiles(context.agent, services.map(({ service }) => service));
   for (const { service, to } of services) {
     const texts = findings.filter((one) => one.service === service).map(({ text }) => text);
     if (texts.length === 0 || !replacesContainer(await context.agent.previewRollback(service, to))) continue;

@@ -1,5 +1,4 @@
 import { scopedRelease } from "../../lib/deploy/app/mod.ts";
-import { mergedChanges } from "../../lib/deploy/consequences/mod.ts";
 import { execute, plan, withImportAdvice } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
 import { connectToDestination, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
@@ -38,7 +37,7 @@ async function planAndExecute(program: Program, named: Release, flags: DeployFla
   const only = planned.services[0]!;
   const { service, species, sha256, events } = only.built;
   if (flags.dryRun) {
-    const changes = mergedChanges(only.previews);
+    const { changes } = only.preview;
     if (flags.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
     return sayNextRuns(service, events);
   }
@@ -56,7 +55,7 @@ async function planAndExecute(program: Program, named: Release, flags: DeployFla
 /** Prints the addresses of a site, or the ports of a public gateway. */
 async function sayHowToVisit(
   context: Context,
-  { source, built, placement }: PreviewedRelease,
+  { source, built, target }: PreviewedRelease,
   options: DeployOptions,
 ): Promise<void> {
   const { detach, variables } = options;
@@ -65,10 +64,7 @@ async function sayHowToVisit(
   }
   if (!detach) await sayPortAddresses(built.service, publicPortsOf(built.config));
   if (typeof source !== "string" && variables?.["GATEWAY_PUBLIC"] === "true" && !detach) {
-    await sayPublicPorts(
-      context.agent,
-      placement.kind === "node" && !placement.spread && isLocalAgent(context, options),
-    );
+    await sayPublicPorts(context.agent, target.kind === "node" && !target.spread && isLocalAgent(context, options));
   }
 }
 

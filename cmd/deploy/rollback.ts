@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { UsageError } from "../../lib/base/mod.ts";
-import { beginRollback, isOwn, requireService } from "../../lib/deploy/rollout/mod.ts";
+import { beginRollback, requireService } from "../../lib/deploy/rollout/mod.ts";
 import { isServiceName } from "../../lib/host/home/mod.ts";
 import { appFolderAround, isAppFolder } from "../../lib/project/app/mod.ts";
 import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
@@ -71,7 +71,7 @@ export function command({ roles }: Program): AnyCommand {
       const before = await requireService(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       const { on, yes = false } = options;
-      await confirmDiscard(printingContext(agent), [{ service, to, where: isOwn(before) ? "node" : "cluster" }], yes);
+      await confirmDiscard(printingContext(agent), [{ service, to }], yes);
       const begun = await beginRollback(printingContext(agent), service, before, {
         to,
         on,

@@ -1,5 +1,5 @@
 import { mapConcurrent, OutcomeError, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { findService, isOwn } from "../../lib/deploy/rollout/mod.ts";
+import { findService } from "../../lib/deploy/rollout/mod.ts";
 import { askReports } from "../../lib/deploy/verification/mod.ts";
 import type { HttpSite, SiteAnswer, SiteVisit } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
@@ -40,7 +40,7 @@ export async function sayAddressStatus(
     pollWithin(SETTLE_MS_MAX, () => visit(address), isSettled, { intervalMs: SETTLE_MS_MAX / 6 });
   const [answers, { reports }] = await Promise.all([
     mapConcurrent(addresses, VISITS_AT_ONCE, visitUntilSettled),
-    askReports(agent, [{ service, where: found && !isOwn(found) ? "cluster" : "node" }], performance.now()),
+    askReports(agent, [service], performance.now()),
   ]);
   const port = reports.find((report) => report.port !== undefined)?.port;
   const ofImage = port === undefined ? "" : ` (from port ${port} of the image)`;

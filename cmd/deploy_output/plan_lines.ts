@@ -1,6 +1,6 @@
-import { counted, nameList } from "../../lib/base/mod.ts";
+import { counted } from "../../lib/base/mod.ts";
 import { changedNames, NAMED_PREFIXES } from "../../lib/deploy/consequences/mod.ts";
-import type { DeployEvent, SettingChange } from "../../lib/deploy/model/mod.ts";
+import type { DeployEvent, NamedChange } from "../../lib/deploy/model/mod.ts";
 
 /** Formats the waves of an application's deploy, and the services that it skips, adopts or leaves behind. */
 export function orderLines({ app, order, created, joining, prunes }: DeployEvent<"app-ordered">): string[] {
@@ -22,15 +22,15 @@ export function orderLines({ app, order, created, joining, prunes }: DeployEvent
 
 /** Formats the changes of a service's settings. */
 export function settingLines(
-  { service, changes, nodeCount, isNew, isDryRun }: DeployEvent<"setting-changes">,
+  { service, changes, isNew, isDryRun }: DeployEvent<"setting-changes">,
 ): string[] {
-  const lines = changeLines(changes, nodeCount).map((line) => `  ${line}`);
+  const lines = changeLines(changes).map((line) => `  ${line}`);
   if (isDryRun && isNew) return [`${service} would be deployed for the first time:`, ...lines];
   if (lines.length > 0) return [`${service} ${isDryRun ? "would change" : "changes"}:`, ...lines];
   return isDryRun ? [`${service} has this code and these settings already`] : [];
 }
 
-function changeLines(changes: readonly SettingChange[], nodeCount: number): string[] {
+function changeLines(changes: readonly NamedChange[]): string[] {
   const named = Object.entries(NAMED_PREFIXES).flatMap(([kind, prefix]) => {
     const parts = (["adds", "changes", "removes"] as const).flatMap((verb) => {
       const names = changedNames(changes, prefix, verb);
@@ -39,13 +39,8 @@ function changeLines(changes: readonly SettingChange[], nodeCount: number): stri
     return parts.length === 0 ? [] : [`${kind}: ${parts.join("; ")}`];
   });
   const settings = changes.filter(({ key }) => !Object.values(NAMED_PREFIXES).some((prefix) => key.startsWith(prefix)))
-    .map(
-      ({ key, before, after, nodes }) => {
-        const what = key === "package"
-          ? "code"
-          : `${key}: ${before === null ? "" : `${before} -> `}${after ?? "not set"}`;
-        return nodes === undefined || nodes.length === nodeCount ? what : `${what} (on ${nameList(nodes)})`;
-      },
+    .map(({ key, before, after }) =>
+      key === "package" ? "code" : `${key}: ${before === null ? "" : `${before} -> `}${after ?? "not set"}`
     );
   return [...settings, ...named];
 }

@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
-import { findService, isOwn } from "../../lib/deploy/rollout/mod.ts";
+import { findService } from "../../lib/deploy/rollout/mod.ts";
 import { askReports } from "../../lib/deploy/verification/mod.ts";
 import type { KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
@@ -52,11 +52,7 @@ async function readinessOf(service: string): Promise<Readiness | undefined> {
 async function withCrashes(readiness: Readiness, agent: AgentClient, kept: KeptService): Promise<Readiness> {
   const { name: service } = kept;
   if (readiness.obstacle !== undefined || readiness.isAsleep) return readiness;
-  const { reports } = await askReports(
-    agent,
-    [{ service, where: isOwn(kept) ? "node" : "cluster" }],
-    performance.now(),
-  );
+  const { reports } = await askReports(agent, [service], performance.now());
   const crash = reports.flatMap(({ crashes }) => crashes).find((one) => one.isRepeating && one.sidecar === undefined);
   return { ...readiness, obstacle: crash && `it keeps crashing: ${crash.reason}. See cell logs ${service}` };
 }

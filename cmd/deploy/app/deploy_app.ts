@@ -1,6 +1,5 @@
 import { counted, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { enterApp } from "../../../lib/deploy/app/mod.ts";
-import { mergedChanges } from "../../../lib/deploy/consequences/mod.ts";
 import { VERIFICATION_CODES } from "../../../lib/deploy/verification/mod.ts";
 import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } from "../../../lib/deploy/mod.ts";
 import { publicPortsOf } from "../../../lib/package/mod.ts";
@@ -130,12 +129,12 @@ function planJson(
     app,
     dryRun: options.dryRun === true,
     steps,
-    services: services.map(({ action, previews, built: { service, sha256 } }) => ({
+    services: services.map(({ action, preview, built: { service, sha256 } }) => ({
       service,
       action,
       package: sha256,
       release: kept.find(({ name }) => name === service)?.release ?? null,
-      changes: mergedChanges(previews),
+      changes: preview.changes,
     })),
     left,
     pruned: options.prune && failures.size === 0 ? left : [],

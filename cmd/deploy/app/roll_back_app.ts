@@ -19,9 +19,7 @@ export async function rollBackApp(
   const context = printingContext(agent);
   await using planned = await planRollback(context, app, dryRun === true, (text) => confirm(text, yes));
   const { changed, removed } = planned;
-  const replaced = changed.flatMap(({ service, releaseBefore: to }) =>
-    to === null ? [] : { service, to, where: "cluster" } as const
-  );
+  const replaced = changed.flatMap(({ service, releaseBefore: to }) => to === null ? [] : { service, to });
   await confirmDiscard(context, replaced, yes === true || dryRun === true);
   const steps = reverseSteps(changed);
   const targets = new Map(changed.map(({ service, releaseBefore }) => [service, releaseBefore]));

@@ -1,8 +1,7 @@
 /** Recognizes an application without `[app] name` in a checkout whose folder has another name, as on a build server. */
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
-import { CellError, SECOND, tolerating } from "../../base/mod.ts";
-import { runChild } from "../../host/sys/mod.ts";
+import { CellError, tolerating } from "../../base/mod.ts";
 import { type App, appFolderAround, readApp } from "../../project/app/mod.ts";
 import { programSettings, serviceIdentity } from "../../package/mod.ts";
 import {
@@ -13,8 +12,7 @@ import {
   withoutStage,
 } from "../../service/agent_client/mod.ts";
 import { type Context, type Release, report } from "../model/mod.ts";
-
-const GIT_MS_MAX = 5 * SECOND;
+import { gitOutput } from "../rollout/mod.ts";
 
 /** Gives the release of a single source to the service's owner, if the source lies in another checkout of that owner. */
 export async function withRecognizedApp(context: Context, release: Release): Promise<Release> {
@@ -49,7 +47,6 @@ async function resembles(agent: AgentClient, { services }: App, app: string): Pr
 
 /** The name of the repository that `folder` is a clone of. */
 async function repositoryName(folder: string): Promise<string | undefined> {
-  if (!existsSync(join(folder, ".git")) || Bun.which("git") === null) return undefined;
-  const { stdout } = await runChild(["git", "config", "remote.origin.url"], { cwd: folder, timeout: GIT_MS_MAX });
-  return basename(stdout.trim().replaceAll(":", "/").replace(/\/?\.git\/?$/, "")).toLowerCase();
+  const url = existsSync(join(folder, ".git")) ? await gitOutput(folder, ["config", "remote.origin.url"]) : undefined;
+  return url && basename(url.trim().replaceAll(":", "/").replace(/\/?\.git\/?$/, "")).toLowerCase();
 }

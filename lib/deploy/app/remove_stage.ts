@@ -1,7 +1,7 @@
 import {
   CellError,
   hasReason,
-  mapConcurrent,
+  MINUTE,
   prefixedName,
   stagedName,
   sum,
@@ -10,14 +10,15 @@ import {
 } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { appFolderAround, readApp, readAppName } from "../../project/app/mod.ts";
-import { type AgentClient, connectToAgent, serviceOwners } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes, serviceOwners } from "../../service/agent_client/mod.ts";
 import { deletePrefix, type StoreClient } from "../../store/client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { attribute, followRollout, removeKept } from "../rollout/mod.ts";
 import { type AskedApp, stageSelection } from "../stage/mod.ts";
 import { lockApp } from "./app_lock.ts";
 
-const ASKED_AT_ONCE = 16;
+/** The time that a node has to delete the files of a stage. */
+const ANSWER_MS_MAX = 5 * MINUTE;
 
 /** The parts of a stage to remove. */
 export interface RemovalOptions {
@@ -126,16 +127,12 @@ async function onEachNode<Answer>(
     `${name} did not answer, and may still have events, secrets or files of the stage`
   );
   const others = members.filter(({ isSelf, name, state }) => !isSelf && state === "alive" && !away.has(name));
-  const answers = await mapConcurrent(others, ASKED_AT_ONCE, async ({ id, name }) => {
-    try {
-      await using other = await connectToAgent({ node: id });
-      return [await work(other)];
-    } catch (error) {
-      missed.push(`${name} may still have secrets or files of the stage: ${toCellError(error).message}`);
-      return [];
-    }
-  });
-  return { answers: [...answers.flat() as Answer[], await work(agent)], missed };
+  const answers: Answer[] = [];
+  for (const answer of await askNodes(others, work, ANSWER_MS_MAX)) {
+    if (answer.error === undefined) answers.push(answer.value);
+    else missed.push(`${answer.member.name} may still have secrets or files of the stage: ${answer.error.message}`);
+  }
+  return { answers: [...answers, await work(agent)], missed };
 }
 
 /**

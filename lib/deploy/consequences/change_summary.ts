@@ -1,19 +1,11 @@
 /** The settings that a deploy or a rollback changes, and the protections and variables that the service loses. */
-import { onNode } from "../../base/mod.ts";
-import { type BuiltPackage, settingTexts } from "../../package/mod.ts";
-import type { DeployPreview, ServiceGuards } from "../../service/agent_api/mod.ts";
+import type { DeployChange, DeployPreview } from "../../service/agent_api/mod.ts";
 import { negatedFlag, type RoleEntry } from "../../service/role/mod.ts";
-import {
-  type Context,
-  type NamedChange,
-  type NodePreview,
-  report,
-  type Reporter,
-  type SettingChange,
-} from "../model/mod.ts";
+import { type Context, type NamedChange, report } from "../model/mod.ts";
 import { droppedVolumeWarnings } from "./dropped_volumes.ts";
 import { validationChanges } from "./input_validation_changes.ts";
 import { hasUnknown, lostProtections } from "./lost_protections.ts";
+import type { Schema } from "../../schema/mod.ts";
 
 /** The key of a changed variable is this prefix and the variable's name. */
 export const VARIABLE_PREFIX = "env.";
@@ -22,51 +14,24 @@ export const VARIABLE_PREFIX = "env.";
 export const NAMED_PREFIXES = { options: "--", variables: VARIABLE_PREFIX } as const;
 
 /**
- * Emits what the `packages` of a deploy change, and warns of changes that remove a protection or a variable. Only a dry
+ * Emits what the deploy of a package changes, and warns of changes that remove a protection or a variable. Only a dry
  * run lists a first release's settings and a change of code.
  */
 export async function reportChanges(
   context: Context,
-  answers: readonly NodePreview[],
-  packages: readonly Pick<BuiltPackage, "service" | "schema">[],
+  preview: DeployPreview,
+  schema: Schema,
   isDryRun: boolean,
   role?: RoleEntry,
 ): Promise<void> {
-  for (const [service, own] of Map.groupBy(answers, ({ preview }) => preview.service)) {
-    reportChangesOf(context, service, own, answers.length, isDryRun, role);
-  }
-  for (const one of packages) {
-    const changes = await validationChanges(context.agent, one);
-    if (changes.length > 0) context.emit({ kind: "validation-changes", changes });
-  }
-}
-
-function reportChangesOf(
-  context: Reporter,
-  service: string,
-  answers: readonly NodePreview[],
-  nodeCount: number,
-  isDryRun: boolean,
-  role: RoleEntry | undefined,
-): void {
-  const shown = mergedChanges(answers.filter(({ preview }) => isDryRun || !preview.isNew));
-  const turnsOff = answers.flatMap(({ preview }) => preview.turnsOff ?? []);
-  const named = withOptionNames(shown, role, turnsOff);
+  const { service, isNew, turnsOff = [], warnings = [], sandboxWarnings = [] } = preview;
+  const named = withOptionNames(isDryRun || !isNew ? preview.changes : [], role, turnsOff);
   const changes = named.filter(({ key }) => isDryRun || key !== "package");
-  const isNew = answers.every(({ preview }) => preview.isNew);
-  context.emit({ kind: "setting-changes", service, changes, nodeCount, isNew, isDryRun });
-  const ofAgents = answers.flatMap(({ preview }) => preview.warnings ?? []);
-  // Only a dry run reports the sandbox warnings here. A real deploy reports them after the node has accepted the release.
-  const ofSandboxes = answers.flatMap(({ node, preview }) =>
-    preview.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
-  );
+  context.emit({ kind: "setting-changes", service, changes, isNew, isDryRun });
   const why = role === undefined
     ? "A deploy removes the deleted lines of [cell.env], and those that --unset-env names"
     : "The options and variables of a deploy replace all earlier ones";
-  const ofRunning = answers.flatMap(({ preview }) =>
-    !preview.isNew ? lostProtections(service, questionedChanges(preview)) : []
-  );
-  report(context, "protection-lost", service, new Set(ofRunning));
+  if (!isNew) report(context, "protection-lost", service, lostProtections(service, questionedChanges(preview)));
   if (!hasUnknown(named)) report(context, "volume-dropped", service, droppedVolumeWarnings(service, named));
   // Deploying the same package again only repairs it.
   else if (named.some(({ key }) => key === "package")) {
@@ -77,30 +42,24 @@ function reportChangesOf(
     const text = `to keep the other variables of ${service}, deploy it from a node that runs it`;
     report(context, "variables-unreadable", service, text);
   }
-  report(context, "preview-warning", service, new Set(ofAgents));
-  if (isDryRun) report(context, "sandbox-weak", service, ofSandboxes);
+  report(context, "preview-warning", service, new Set(warnings));
+  // Only a dry run reports the sandbox warnings here. A real deploy reports them after the node has accepted the release.
+  if (isDryRun) report(context, "sandbox-weak", service, sandboxWarnings.map((line) => `${service}: ${line}`));
+  const validation = await validationChanges(context.agent, { service, schema });
+  if (validation.length > 0) context.emit({ kind: "validation-changes", changes: validation });
 }
 
 /**
  * Returns the changes that may need the user's consent. A service that is down may get further paths without it, as at
  * its first deploy: the error of a service that crashes on a hidden path advises that very line.
  */
-function questionedChanges({ changes, isDown }: DeployPreview): SettingChange[] {
+function questionedChanges({ changes, isDown }: DeployPreview): DeployChange[] {
   return isDown ? changes.filter(({ key }) => key !== "capsid.read" && key !== "capsid.write") : changes;
-}
-
-/** Returns the changes that the agents have previewed, each one once. */
-export function mergedChanges(answers: readonly NodePreview[]): SettingChange[] {
-  const all = answers.flatMap(({ node, preview }) => preview.changes.map((change) => ({ change, node })));
-  return [...Map.groupBy(all, ({ change }) => JSON.stringify(change)).values()].map((same) => {
-    const nodes = same.flatMap(({ node }) => node ?? []);
-    return { ...same[0]!.change, ...nodes.length > 0 && { nodes } };
-  });
 }
 
 /** Renames the changes of variables that a role's option sets, so that they show the option's flag. */
 function withOptionNames(
-  changes: readonly SettingChange[],
+  changes: readonly DeployChange[],
   role: RoleEntry | undefined,
   turnsOff: readonly string[],
 ): NamedChange[] {
@@ -118,12 +77,11 @@ function withOptionNames(
 
 /** Returns the names of the options or variables, by their key's `prefix`, that are added, changed or removed. */
 export function changedNames(
-  changes: readonly SettingChange[],
+  changes: readonly DeployChange[],
   prefix: string,
   verb: "adds" | "changes" | "removes",
 ): string[] {
-  const verbOf = ({ before, after }: SettingChange) =>
-    before === null ? "adds" : after === null ? "removes" : "changes";
+  const verbOf = ({ before, after }: DeployChange) => before === null ? "adds" : after === null ? "removes" : "changes";
   return changes.filter((change) => change.key.startsWith(prefix) && verbOf(change) === verb)
     .map(({ key }) => key.replace(VARIABLE_PREFIX, ""))
     .map((name) => name === "*" ? "those that this node cannot read" : name);
@@ -161,7 +119,7 @@ export function rollbackOpenings({ service, changes }: DeployPreview): string[] 
 }
 
 /** Returns the lines of `[cell.ports]` that the changes add and remove. */
-function changedPorts(changes: readonly SettingChange[]): { opened: string[]; closed: string[] } {
+function changedPorts(changes: readonly DeployChange[]): { opened: string[]; closed: string[] } {
   const change = changes.find(({ key }) => key === "ports");
   const before = new Set(change?.before?.split(", "));
   const after = new Set(change?.after?.split(", "));
@@ -178,22 +136,6 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
     ...new Set(changes.flatMap(({ key, opens }) => opens ? [`${service} loses ${key}, and may then ${opens}`] : [])),
     ...losses,
   ];
-}
-
-/**
- * Returns warnings if a release loosens the previous release's access list or sandbox. Returns none if either side is
- * unknown.
- */
-export function guardWarnings(service: string, before?: ServiceGuards | null, after?: ServiceGuards | null): string[] {
-  if (!before || !after) return [];
-  const textsOf = ({ allow, capsid }: ServiceGuards): Map<string, string> =>
-    settingTexts({ access: { allow }, capsid })
-      .set("sandbox", capsid !== undefined && capsid.sandbox !== "off" ? "own files" : "whole machine");
-  const old = textsOf(before);
-  const next = textsOf(after);
-  const changes = [...new Set([...old.keys(), ...next.keys()])].filter((key) => old.get(key) !== next.get(key))
-    .map((key) => ({ key, before: old.get(key) ?? null, after: next.get(key) ?? null }));
-  return lostProtections(service, changes);
 }
 
 /** Returns the warning for replacing a release whose access list and sandbox are unknown. */

@@ -1,8 +1,8 @@
 import { volumeFolder } from "../../host/home/mod.ts";
-import type { SettingChange } from "../model/mod.ts";
+import type { DeployChange } from "../../service/agent_api/mod.ts";
 
 /** Returns a warning for each volume whose files the next release does not see, or for a program's data folder. */
-export function droppedVolumeWarnings(service: string, changes: readonly SettingChange[]): string[] {
+export function droppedVolumeWarnings(service: string, changes: readonly DeployChange[]): string[] {
   const change = changes.find(({ key }) => key === "volumes");
   const before: string[] = JSON.parse(change?.before ?? "[]");
   const after: string[] = JSON.parse(change?.after ?? "[]");

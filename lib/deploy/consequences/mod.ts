@@ -3,7 +3,6 @@ export { noteMissingBackup, warnOfBackup } from "./backup_warning.ts";
 export {
   changedNames,
   lossWarnings,
-  mergedChanges,
   NAMED_PREFIXES,
   reportChanges,
   rollbackOpenings,

@@ -1,8 +1,11 @@
-import { CellError, CLUSTER_SERVICES, nameList } from "../../base/mod.ts";
+import { CLUSTER_SERVICES, MINUTE, nameList } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 import type { DeployPreview, ServiceImports } from "../../service/agent_api/mod.ts";
-import { connectToAgent } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
+
+/** A node may have to fetch packages before it knows their imports. */
+const IMPORTS_MS_MAX = 10 * MINUTE;
 
 /**
  * Returns the imports of all deployed services except `replaced`. Warns of running services whose imports no node
@@ -11,7 +14,9 @@ import { type Context, report } from "../model/mod.ts";
 export async function outsideImports(context: Context, replaced: readonly string[]): Promise<ServiceImports[]> {
   const { agent } = context;
   const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
-  const all = (await Promise.all([agent.serviceImports(), ...others.map(({ id }) => importsOn(id))])).flat();
+  const ask = (node: AgentClient): Promise<ServiceImports[]> => node.serviceImports();
+  const [here, answers] = await Promise.all([ask(agent), askNodes(others, ask, IMPORTS_MS_MAX)]);
+  const all = [...here, ...answers.flatMap(({ value }) => value ?? [])];
   const known = new Set([...replaced, ...CLUSTER_SERVICES, ...all.map(({ service }) => service)]);
   const unknown = new Set((await agent.discover()).map(({ service }) => service)).difference(known);
   if (unknown.size > 0) {
@@ -52,15 +57,4 @@ export async function brokenCallers(
   const callers = callersOf(service, newer, breaks.paths.map((path) => ({ path, compatible: false })));
   if (callers.length === 0) return [];
   return [`The earlier types of ${service} break the calls of ${nameList(callers)}. Roll callers back first`];
-}
-
-/** Returns the imports of a node's services, or none if the node is unreachable or not managed by this node. */
-async function importsOn(node: string): Promise<ServiceImports[]> {
-  try {
-    await using agent = await connectToAgent({ node });
-    return await agent.serviceImports();
-  } catch (error) {
-    if (error instanceof CellError) return [];
-    throw error;
-  }
 }

@@ -1,7 +1,7 @@
 import { fullName, nameList } from "../../base/mod.ts";
 import { type DataSettings, type PackageManifest, programSettings } from "../../package/mod.ts";
 import type { KeptService, NodeExposure } from "../../service/agent_api/mod.ts";
-import { type AgentClient, answerOrWarning } from "../../service/agent_client/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report, type Reporter } from "../model/mod.ts";
 
 /** Reports where `stay_up` cannot keep a service up. `owners` has the node that runs it, unless it is stopped. */
@@ -13,17 +13,8 @@ export async function reportOnStayUp(
 ): Promise<void> {
   if (!settings.stayUp) return;
   report(context, "stay-up-overridden", service, overridingNotes(service, settings));
-  const nodes = await answerOrWarning(
-    "which nodes are public",
-    context.agent.nodeExposures(),
-    (line) => report(context, "advice-unavailable", service, line),
-  );
-  report(
-    context,
-    "owner-not-public",
-    service,
-    owners.flatMap((owner) => ownerWarning(service, owner, nodes ?? []) ?? []),
-  );
+  const nodes = await queryAdvice(context, service, "which nodes are public", context.agent.nodeExposures()) ?? [];
+  report(context, "owner-not-public", service, owners.flatMap((owner) => ownerWarning(service, owner, nodes) ?? []));
 }
 
 /**

@@ -5,12 +5,12 @@ import { type Context, type PreviewedRelease, report } from "../model/mod.ts";
 /** After a release with `[cell.http]` has replaced another, tells the user if no request reached it during its trial. */
 export async function reportIfUnvisited(
   context: Context,
-  { built, request, placement }: PreviewedRelease,
+  { built, request, target }: PreviewedRelease,
 ): Promise<void> {
   if (request.observeMs === 0 || programSettings(built.config).http === undefined) return;
   const { agent } = context;
   const { service } = built;
-  const isOnAnyNode = placement.kind !== "node";
+  const isOnAnyNode = target.kind !== "node";
   const found = isOnAnyNode ? await agent.discover(service) : [];
   const members = (await agent.members()).filter(({ id }) => found.some(({ nodeId }) => nodeId === id));
   const answers = isOnAnyNode

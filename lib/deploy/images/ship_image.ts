@@ -23,9 +23,9 @@ export async function shipImage(context: Context, release: PreviewedRelease): Pr
   const images = imagesOfPackage(packageManifest(sha256));
   const ofRegistries = images.filter(({ reference }) => parseImageReference(reference).kind === "registry");
   for (const image of images) if (!ofRegistries.includes(image)) await uploadImage(context, service, image.digest);
-  const { placement } = release;
+  const { target } = release;
   // A pinned service's deploy talks to one of its nodes.
-  const isHereAlone = placement.kind === "node" || placement.pinned?.nodes.length === 1;
+  const isHereAlone = target.kind === "node" || target.pinned?.nodes.length === 1;
   if (isHereAlone) return await pullAll(context, agent, release, service);
   const receivers = await receiversOf(context, release);
   if (ofRegistries.length > 0 && receivers.length > 0) {
@@ -66,9 +66,9 @@ export async function showingProgress(
   }
 }
 
-async function receiversOf({ agent }: Context, { placement, request }: PreviewedRelease): Promise<Receiver[]> {
-  if (placement.kind === "cluster" && placement.pinned !== undefined) {
-    const { nodes } = placement.pinned;
+async function receiversOf({ agent }: Context, { target, request }: PreviewedRelease): Promise<Receiver[]> {
+  if (target.kind === "cluster" && target.pinned !== undefined) {
+    const { nodes } = target.pinned;
     return (await agent.members()).filter(({ id, state }) => state === "alive" && nodes.includes(id))
       .map((member) => ({ ...member, isChosen: true }));
   }

@@ -22,7 +22,6 @@ interface EventFields {
   "setting-changes": {
     service: string;
     changes: readonly NamedChange[];
-    nodeCount: number;
     isNew: boolean;
     isDryRun: boolean;
   };

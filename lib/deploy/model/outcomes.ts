@@ -1,8 +1,7 @@
 /** The result of a release. `--json` prints it, so its fields never change. */
 import { OutcomeError } from "../../base/mod.ts";
-import type { KeepAnswer, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
+import type { DeployChange, KeepAnswer, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import type { SettingChange } from "./release.ts";
 
 /** A node that took no part in a roll-out. */
 export interface AbsentNode {
@@ -26,7 +25,7 @@ export interface Outcome extends Omit<KeepAnswer, "id">, Pick<KeptService, "keep
   nodes: KeptHolder[];
   skipped: SkippedNode[];
   absent: readonly AbsentNode[];
-  changes?: readonly SettingChange[];
+  changes?: readonly DeployChange[];
   /** The findings of the verification with which a deploy ends. Absent if it has none. */
   findings?: readonly KnownFinding[];
 }

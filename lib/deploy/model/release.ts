@@ -30,20 +30,11 @@ export interface Prepared extends Release {
   readonly foundsStore?: boolean;
 }
 
-/** One agent's preview of a deploy. `node` is set if several nodes are asked. */
-export interface NodePreview {
-  readonly node?: string;
-  readonly preview: DeployPreview;
-}
-
-/** A change, with the nodes that it affects if several nodes were asked. */
-export type SettingChange = DeployChange & { nodes?: string[] };
-
 /**
  * A change of a setting as the user sees it. If it turns off an option that restricts a built-in role, such as
  * `--tokens`, `opens` describes what the role may do afterwards.
  */
-export type NamedChange = SettingChange & { opens?: string };
+export type NamedChange = DeployChange & { opens?: string };
 
 /** One node's share of a role's instances. */
 export interface Share {
@@ -72,6 +63,8 @@ export type Target =
 
 /** A release whose target has said what it would change. */
 export interface PreviewedRelease extends Prepared {
-  readonly placement: Target;
-  readonly previews: readonly NodePreview[];
+  readonly target: Target;
+  readonly preview: DeployPreview;
+  /** For a role on several nodes, the previews that `preview` adds up, by the name of their node. */
+  readonly nodePreviews?: ReadonlyMap<string, DeployPreview>;
 }

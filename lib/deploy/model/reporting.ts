@@ -17,7 +17,7 @@ export function report(
 /** Awaits a query about `service` that is needed only for advice. Its failure is a finding, and returns null. */
 export function queryAdvice<Answer>(
   context: Reporter,
-  service: string,
+  service: string | undefined,
   question: string,
   query: Promise<Answer>,
 ): Promise<Answer | null> {

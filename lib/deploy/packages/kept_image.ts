@@ -33,10 +33,10 @@ export async function chooseImage(
  * Throws FAILED_PRECONDITION if a release may replace an image that its service should keep. That happens if the agent
  * cannot read the present release, as when the service runs only on another node.
  */
-export async function assertImagesKept(agent: AgentClient, { built, previews }: PreviewedRelease): Promise<void> {
+export async function assertImagesKept(agent: AgentClient, { built, preview }: PreviewedRelease): Promise<void> {
   const { service, sha256 } = built;
   const manifest = packageManifest(sha256);
-  const before = previews.flatMap(({ preview }) => preview.changes).filter(({ before }) => before !== null);
+  const before = preview.changes.filter(({ before }) => before !== null);
   const isUnread = before.some((change) => change.key === "sandbox" && change.before === UNKNOWN_VALUE);
   const texts = before.flatMap(({ key, before }) =>
     key === "image" ? `"${before}"` : key === "sidecars" ? before! : []

@@ -1,59 +1,27 @@
-/** Hands a request to the agent of one node. */
+/** Hands a request to an agent, and explains its refusal of breaking changes. */
 import { CellError, withReason } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
-import type { DeployAnswer, DeployPreview, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { MOVED_NAMES_ADVICE } from "../../service/proxy_protocol/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import type { Context, DeployOptions, ReleaseOptions, Reporter } from "../model/mod.ts";
+import type { Context, DeployOptions, Reporter } from "../model/mod.ts";
 import { rolePackage } from "./build.ts";
 import { requestOf } from "./request.ts";
 import { sendPackage } from "./upload.ts";
 
-const NODE_ADVICE = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
-
-/** Deploys on one node. Throws like `namingBreaks`. */
-export function deployPackage(
-  context: Context,
-  request: ScaledDeployRequest,
-  { canary }: Pick<ReleaseOptions, "canary">,
-): Promise<DeployAnswer> {
-  const { agent } = context;
-  const { scaling: given, ...plain } = request;
-  // `near` is a key of [cell.cluster], which a deploy to one node does not use.
-  const { nearMs: _, ...ofLoad } = given ?? {};
-  const scaling = given && ofLoad;
-  const deploy = (): Promise<DeployAnswer> => {
-    if (scaling !== undefined) return agent.deployScaled({ ...plain, scaling }, canary);
-    return canary === undefined ? agent.deploy(plain) : agent.deployCanary(plain, canary);
-  };
-  return namingBreaks(context, request.service, deploy, NODE_ADVICE);
-}
+const ADVICE = "--parallel keeps the old species beside it, --force replaces it anyway";
 
 /** Starts a built-in role that Cell itself needs on the node of the context, without checks and without waiting. */
 export async function startRole(context: Context, role: RoleEntry, options: DeployOptions = {}): Promise<void> {
   const built = await rolePackage(role);
   await sendPackage(context.agent, built);
-  await deployPackage(context, requestOf({ mode: "deploy" }, built, options), {});
+  await context.agent.deployScaled(requestOf({ mode: "deploy" }, built, options));
 }
 
-/** Asks one node what `deployPackage` would change. Throws like `namingBreaks`. */
-export function previewPackage(
-  context: Context,
-  request: ScaledDeployRequest,
-  { canary }: Pick<ReleaseOptions, "canary">,
-): Promise<DeployPreview> {
-  return namingBreaks(context, request.service, () => context.agent.previewDeploy(request, canary), NODE_ADVICE);
-}
-
-/**
- * Runs `deploy`. If the agent refuses because of breaking changes, emits them and rethrows the error
- * with `advice`.
- */
+/** Runs `deploy`. If the agent refuses because of breaking changes, emits them and rethrows the error with advice. */
 export async function namingBreaks<Answer>(
   context: Reporter,
   service: string,
   deploy: () => Promise<Answer>,
-  advice: string,
 ): Promise<Answer> {
   try {
     return await deploy();
@@ -68,7 +36,7 @@ export async function namingBreaks<Answer>(
         "FAILED_PRECONDITION",
         `${release === undefined ? "" : `release ${release} of `}${service} has callers that ${breaking} ${
           breaking === 1 ? "change breaks" : "changes break"
-        }. ${isSameSpecies ? MOVED_NAMES_ADVICE : advice}`,
+        }. ${isSameSpecies ? MOVED_NAMES_ADVICE : ADVICE}`,
         { cause: error },
       ),
       { kind: "breaking-changes" },
@@ -77,8 +45,7 @@ export async function namingBreaks<Answer>(
 }
 
 /**
- * Extracts from a refusal the breaking changes and the running release that they break. Older agents do not report the
- * release.
+ * Extracts from a refusal the breaking changes and the running release that they break, if there is one.
  */
 export function refusalOf(
   error: unknown,

@@ -12,10 +12,10 @@ import type { Draft } from "./draft.ts";
  * `undefined` in its place. No agent hands out the value of a variable, so the user has to give it again.
  */
 export async function checkBuildVariables({ agent }: Context, { services, options }: Draft): Promise<void> {
-  for (const { built: { service, config }, previews } of services) {
+  for (const { built: { service, config }, preview } of services) {
     if (config.build === undefined) continue;
     const given = { ...process.env, ...config.env, ...options.variables };
-    const removed = previews.flatMap(({ preview }) => removedVariables(preview));
+    const removed = removedVariables(preview);
     const others = (await deployedVariables(agent, service)).filter((name) =>
       !(name in given) && !removed.includes(name)
     );
@@ -31,11 +31,8 @@ export async function checkBuildVariables({ agent }: Context, { services, option
 
 /** The names of a service's variables. A preview of the same code without any would remove each of them. */
 async function deployedVariables(agent: AgentClient, service: string): Promise<string[]> {
-  const preview = await askOfDeployed(agent, service, async (sha256) => {
-    const request = { service, package: sha256, mode: "swap", env: {} } as const;
-    return await agent.kept(service) === null ? await agent.previewDeploy(request) : await agent.previewKeep(request);
-  });
-  return removedVariables(preview);
+  const ask = (sha256: string) => agent.previewDeploy({ service, package: sha256, mode: "swap", env: {} });
+  return removedVariables(await askOfDeployed(agent, service, ask));
 }
 
 function removedVariables(preview: DeployPreview | undefined): string[] {

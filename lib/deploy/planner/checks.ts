@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn } from "../app/mod.ts";
-import { discardedFiles, replacesContainer, servicePlaceOf } from "../verification/mod.ts";
+import { discardedFiles, replacesContainer } from "../verification/mod.ts";
 import { type Context, report, type Target } from "../model/mod.ts";
 import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { findService } from "../rollout/mod.ts";
@@ -120,18 +120,14 @@ async function checkKeptImages({ agent }: Context, { services, options }: Draft)
 
 /** Asks before a release discards the data that an image has outside of its volumes. */
 async function checkUnsavedData(context: Context, { services }: Draft): Promise<void> {
-  const replaced = services.filter(({ action, built, previews }) =>
-    action === "update" && previews.some(({ preview }) => {
-      const change = preview.changes.find(({ key }) => key === "image");
-      const wasImage = change === undefined
-        ? programSettings(built.config).image !== undefined
-        : change.before !== null;
-      return wasImage && replacesContainer(preview);
-    })
-  );
-  const { findings, failure } = await discardedFiles(context.agent, replaced.map(servicePlaceOf));
+  const replaced = services.filter(({ action, built, preview }) => {
+    const change = preview.changes.find(({ key }) => key === "image");
+    const wasImage = change === undefined ? programSettings(built.config).image !== undefined : change.before !== null;
+    return action === "update" && wasImage && replacesContainer(preview);
+  }).map(({ built }) => built.service);
+  const { findings, failure } = await discardedFiles(context.agent, replaced);
   for (const { service, text } of findings) report(context, "files-discarded", service, text);
-  for (const { built: { service } } of failure === undefined ? [] : replaced) {
+  for (const service of failure === undefined ? [] : replaced) {
     const text = `${service} may have data outside of its volumes, which this release would discard: ${failure}`;
     report(context, "files-discarded", service, text);
   }
@@ -162,7 +158,7 @@ function checkSandboxPaths(context: Context, { target, packages, options }: Draf
 
 /** Whether the release runs on the node of the agent, and the cluster chooses no other. */
 function isOnItsNodes(target: Target): boolean {
-  return target.kind === "node" || (target.kind === "cluster" && target.pinned !== undefined);
+  return target.kind === "node" || target.pinned !== undefined;
 }
 
 /** Throws if two of the packages claim the same host and path. The agent only checks against deployed releases. */

@@ -1,17 +1,14 @@
-import { CellError, MIB, SECOND } from "../../base/mod.ts";
+import { MIB } from "../../base/mod.ts";
 import type { BuiltPackage } from "../../package/mod.ts";
 import { type Handling, NO_EVENTS } from "../../schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
-import type { Capacity, Member } from "../../service/agent_api/mod.ts";
-import { connectToAgent } from "../../service/agent_client/mod.ts";
+import type { Capacity } from "../../service/agent_api/mod.ts";
+import { askNodes, connectToAgent } from "../../service/agent_client/mod.ts";
 import { type DeclaredEvents, eventIncompatibilities, type Party, readParties } from "../../service/mod.ts";
 import { backlogWarnings, knownParties } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 import { needsAboveLimits } from "./handler_resources.ts";
-
-/** The timeout for asking a node's capacity, after which the capacity counts as unknown. */
-const ASK_MS_MAX = 5 * SECOND;
 
 /**
  * Refuses a release whose event types conflict with the cluster's, or whose handlers need more resources than any node
@@ -82,7 +79,7 @@ async function needsProblems(context: Context, { service, events, eventPlaces }:
   const large = Object.entries(events.handles).filter(([, handler]) => !fits(handler, own));
   if (large.length === 0) return [];
   const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
-  const answers = await Promise.all(others.map(capacityOf));
+  const answers = (await askNodes(others, (node) => node.capacity())).map(({ value }) => value);
   const nodes = [own, ...answers.filter((answer) => answer !== undefined)];
   const problems = large.filter(([, handler]) => !nodes.some((node) => fits(handler, node))).map((
     [method, handler],
@@ -98,17 +95,6 @@ async function needsProblems(context: Context, { service, events, eventPlaces }:
   );
   report(context, "capacity-unknown", service, texts);
   return [];
-}
-
-/** Returns a node's capacity, or undefined if the node is unreachable or not managed by this node. */
-async function capacityOf({ id }: Member): Promise<Capacity | undefined> {
-  try {
-    await using agent = await connectToAgent({ node: id, timeoutMs: ASK_MS_MAX });
-    return await agent.capacity();
-  } catch (error) {
-    if (error instanceof CellError) return undefined;
-    throw error;
-  }
 }
 
 function fits({ needs = {} }: Handling, { cores, memoryBytes }: Capacity): boolean {

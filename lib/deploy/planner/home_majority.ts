@@ -1,19 +1,14 @@
 import { nameList } from "../../base/mod.ts";
 import { type DataSettings, dataSettings } from "../../package/mod.ts";
 import type { NodeExposure } from "../../service/agent_api/mod.ts";
-import { answerOrWarning } from "../../service/agent_client/mod.ts";
-import { type Context, report } from "../model/mod.ts";
+import { type Context, queryAdvice, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 
 /** Warns of each service whose data would fail over to nodes that no visitor reaches, when one router goes offline. */
 export async function checkHomeMajority(context: Context, { packages }: Draft): Promise<void> {
   const services = packages.filter(({ config }) => failsOver(dataSettings(config))).map(({ service }) => service);
   if (services.length === 0) return;
-  const nodes = await answerOrWarning(
-    "which nodes are behind a router",
-    context.agent.nodeExposures(),
-    (line) => report(context, "advice-unavailable", undefined, line),
-  );
+  const nodes = await queryAdvice(context, undefined, "which nodes are behind a router", context.agent.nodeExposures());
   const text = homeMajorityWarning(services, nodes ?? []);
   if (text !== undefined) report(context, "majority-behind-router", services[1] ? undefined : services[0], text);
 }

@@ -16,7 +16,7 @@ test.each(["node", "cluster"] as const)("one service is a plan of one step, with
   await using cluster = new FakeCluster();
   await using planned = await plan(cluster.context, cluster.service("web", "", { kind }), {});
   expect(outline(planned)).toEqual(["release web"]);
-  expect(planned.services).toMatchObject([{ action: "create", placement: { kind } }]);
+  expect(planned.services).toMatchObject([{ action: "create", target: { kind } }]);
   expect(cluster).toMatchObject({ changes: [], isLocked: false });
 });
 
@@ -42,7 +42,7 @@ test("an exactly-one service counts on the store that its application founds", a
   await using planned = await plan(cluster.context, cluster.app({ db: "[cell.data]", job }), {});
   expect(outline(planned)).toEqual(["found-store", "release db job", "commit"]);
   expect(planned.services[1]!.request.keep).toBe("exactly-one");
-  expect(planned.services[1]!.previews[0]!.preview!.changes[0]!.after).toBe("exactly-one");
+  expect(planned.services[1]!.preview.changes[0]!.after).toBe("exactly-one");
 });
 
 test("a dry run takes no lock, and cannot be executed", async () => {

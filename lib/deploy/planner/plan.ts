@@ -137,15 +137,14 @@ async function preview(context: DeployContext, draft: Draft, releases: readonly 
   });
   if (scope !== undefined) return { ...draft, ...await previewApp(context, scope.app, prepared, options) };
   const only = await previewRelease(context, target, prepared[0]!, options);
-  const action = only.previews.every((one) => one.preview?.isNew) ? "create" : "update";
-  return { ...draft, services: [{ ...only, action }] };
+  return { ...draft, services: [{ ...only, action: only.preview.isNew ? "create" : "update" }] };
 }
 
 /** Emits the order of an application's services, and what each release changes. */
 async function summarize(context: Context, { app, services, options }: Draft, steps: readonly Step[]): Promise<void> {
   if (app !== undefined) reportOrder(context, app, services, options);
-  for (const { source, built, previews } of releasesIn(steps)) {
+  for (const { source, built, preview } of releasesIn(steps)) {
     const role = typeof source === "string" ? undefined : withGivenFlags(source, options.variables ?? {});
-    await reportChanges(context, previews, [built], options.dryRun === true, role);
+    await reportChanges(context, preview, built.schema, options.dryRun === true, role);
   }
 }

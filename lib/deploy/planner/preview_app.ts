@@ -11,7 +11,7 @@ import {
 import { NO_EVENTS } from "../../schema/mod.ts";
 import type { HttpSite, PortRoute, ServiceImports } from "../../service/agent_api/mod.ts";
 import { deployedMembers, membersOf } from "../app/mod.ts";
-import { callersOf, mergedChanges, outsideImports } from "../consequences/mod.ts";
+import { callersOf, outsideImports } from "../consequences/mod.ts";
 import {
   type DeployContext,
   type DeployOptions,
@@ -53,7 +53,7 @@ export async function previewApp(
     const kept = fleet.find(({ name, release }) => name === service && release !== null);
     const request = { ...prepared.request, takesHostsFrom };
     const one = await previewService(context, { ...prepared, request, foundsStore }, options, outside);
-    const isSame = kept?.releases[0]?.package === sha256 && mergedChanges(one.previews).length === 0 &&
+    const isSame = kept?.releases[0]?.package === sha256 && one.preview.changes.length === 0 &&
       !kept.isStopped &&
       !kept.isRollingOut && !members.some((member) => member.service === service && member.isPending);
     return { ...one, action: isSame ? "unchanged" : kept ? "update" : "create", kept };

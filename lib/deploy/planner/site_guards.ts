@@ -1,6 +1,5 @@
 /** The checks of `password` and `allow_from`. Each worker applies those of its release, and the gateway those of any release. */
 import { CellError } from "../../base/mod.ts";
-import { mergedChanges } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 
@@ -11,8 +10,8 @@ const GUARDS = [
 
 /** Refuses to keep a release without a guard beside a release with one, and warns that a first guard may be undone. */
 export function checkGuardChanges(context: Context, { services, options }: Draft): void {
-  for (const { previews, built: { service } } of services) {
-    const changes = mergedChanges(previews.filter(({ preview }) => !preview.isNew));
+  for (const { preview: { isNew, changes }, built: { service } } of services) {
+    if (isNew) continue;
     for (const { name, pending } of GUARDS) {
       const change = changes.find(({ key }) => key === `http.${name}`);
       const fact = change && conflictOf(service, name, change);

@@ -39,9 +39,9 @@ function storeSteps(changed: readonly PlannedService[]): Step[] {
   return first === undefined ? [] : [{ kind: "found-store", service: first.built.service }];
 }
 
-function preparingSteps({ source, built, placement }: PlannedService, { instances }: DeployOptions): Step[] {
+function preparingSteps({ source, built, target }: PlannedService, { instances }: DeployOptions): Step[] {
   // Zero instances only stop a role. They will return, so they are not decommissioned.
-  if (typeof source === "string" || placement.kind !== "node" || placement.spread || !instances) return [];
+  if (typeof source === "string" || target.kind !== "node" || target.spread || !instances) return [];
   return [{ kind: "decommission", role: source, service: built.service, remaining: instances }];
 }
 

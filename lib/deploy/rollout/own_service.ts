@@ -23,8 +23,9 @@ export function isOwn({ isPinned, byHand }: KeptService): boolean {
 }
 
 /** Converts a node's answer to a deploy. A node's releases have their numbers as ids. */
-export function ownAnswer({ service, release, species, action }: DeployAnswer): KeepAnswer {
-  return { service, release, id: String(release), species, action, again: null, warnings: [] };
+export function ownAnswer({ sandboxWarnings = [], ...answer }: DeployAnswer): KeepAnswer {
+  const warnings = sandboxWarnings.map((line) => `${answer.service}: ${line}`);
+  return { ...answer, id: String(answer.release), again: null, warnings };
 }
 
 /** Returns the cluster's service of this name, or else the one that the agent's node has as its own, or null. */

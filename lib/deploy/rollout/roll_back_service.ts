@@ -57,7 +57,7 @@ export async function beginRollback(
 
 /**
  * Throws if a rollback would turn off a role's guard, such as `--tokens`. The agent keeps a guard by itself, except among
- * the encrypted variables of a kept role.
+ * the encrypted variables of a role with placement.
  */
 function assertKeepsGuards({ service, role, turnsOff = [] }: DeployPreview, roles: readonly RoleEntry[]): void {
   const options = roles.find(({ name }) => name === role)?.options ?? [];

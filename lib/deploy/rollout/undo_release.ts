@@ -8,12 +8,12 @@ import { settleSideRelease } from "./follow_rollout.ts";
  * each node on which it had replaced another release.
  */
 export async function undoRelease(context: Context, release: PreviewedRelease): Promise<string[]> {
-  const { previews, built: { service, sha256 } } = release;
+  const { preview, nodePreviews, built: { service, sha256 } } = release;
   // A deploy that has only changed the number of instances has no release of its own to undo.
-  const replacing = previews.filter(({ preview }) =>
-    !preview.isNew && preview.changes.some(({ key }) => key === "package" || key.startsWith("env."))
+  const replacing = [...nodePreviews ?? [[undefined, preview] as const]].filter(([, { isNew, changes }]) =>
+    !isNew && changes.some(({ key }) => key === "package" || key.startsWith("env."))
   );
-  return await Promise.all(replacing.map(async ({ node }) => {
+  return await Promise.all(replacing.map(async ([node]) => {
     const where = node === undefined ? "" : ` on ${node}`;
     try {
       await using other = node === undefined ? undefined : await connectToAgent({ node });

@@ -5,9 +5,9 @@
  *
  * The agent computes the preview, so that its rules exist once and the values of variables stay on the node.
  */
-export { applyRelease, previewRelease } from "./any_target.ts";
+export { applyRelease } from "./apply_release.ts";
 export { connectToDestination } from "./destination.ts";
 export { foundStore, provideStore } from "./data_store.ts";
 export { installReleases } from "./install_releases.ts";
-export { isLocalAgent } from "./node_target.ts";
+export { isLocalAgent, previewRelease } from "./preview_release.ts";
 export { withGivenFlags } from "./role_guards.ts";

@@ -6,7 +6,7 @@ import { CellError, nameList } from "../../base/mod.ts";
 import type { DeployChange } from "../../service/agent_api/mod.ts";
 import { negatedFlag, type RoleEntry, type RoleOption } from "../../service/role/mod.ts";
 import { VARIABLE_PREFIX } from "../consequences/mod.ts";
-import { type NodePreview, type PreviewedRelease, report, type Reporter } from "../model/mod.ts";
+import { type PreviewedRelease, report, type Reporter } from "../model/mod.ts";
 
 /** Adds to the request of a role's release each guard that it omits and that is enabled on some node. */
 export function keepingGuards(
@@ -14,32 +14,33 @@ export function keepingGuards(
   release: PreviewedRelease,
   { options = [] }: RoleEntry,
 ): PreviewedRelease {
-  const { request, previews: answers } = release;
+  const { request, preview } = release;
+  const { turnsOff = [] } = preview;
   const { service, env } = request;
   if (env === undefined) return release;
   const omitted = options.filter(({ variable }) => !Object.hasOwn(env, variable));
-  assertNoLoss(service, omitted, answers);
+  assertNoLoss(release, omitted);
   const guards = omitted.filter(({ guard }) => guard);
-  const kept = guards.filter(({ variable }) => answers.some(({ preview }) => preview.turnsOff?.includes(variable)));
+  const kept = guards.filter(({ variable }) => turnsOff.includes(variable));
   for (const option of guards) {
     const { flags } = option;
     if (kept.includes(option)) {
       const text = `${service} keeps ${flags} of the release before. ${negatedFlag(option)} turns it off`;
       report(context, "guards-kept", service, text);
-    } else if (answers.some(({ preview }) => preview.changes.some(isUnreadable))) {
+    } else if (preview.changes.some(isUnreadable)) {
       const why = `the agent cannot tell whether ${service} has ${flags}, and this deploy turns the option off`;
       report(context, "guards-unknown", service, `${why}. To keep it, deploy with ${flags}`);
     }
   }
   // Omit guard options that stay off from the change summary. The summary sees no values, so it would report them as
   // added.
-  const off = options.filter(({ variable, guard }) => guard && env[variable] === "false");
-  const previews = answers.map((answer) => {
-    const stillOff = off.filter(({ variable }) => !answer.preview.turnsOff?.includes(variable));
-    return withoutChangesOf([...kept, ...stillOff], answer);
-  });
+  const stillOff = options.filter(({ variable, guard }) =>
+    guard && env[variable] === "false" && !turnsOff.includes(variable)
+  );
+  const unchanged = [...kept, ...stillOff].map(({ variable }) => VARIABLE_PREFIX + variable);
+  const changes = preview.changes.filter(({ key }) => !unchanged.includes(key));
   const added = Object.fromEntries(kept.map(({ variable }) => [variable, "true"]));
-  return { ...release, request: { ...request, env: { ...env, ...added } }, previews };
+  return { ...release, request: { ...request, env: { ...env, ...added } }, preview: { ...preview, changes } };
 }
 
 /**
@@ -57,12 +58,13 @@ export function withGivenFlags(role: RoleEntry, env: Readonly<Record<string, str
  * Throws if a role's deploy omits a flag such as `--public` that is enabled on some node. The flag is not carried over
  * automatically, because it depends on other options, and `--spread` would enable it on all nodes.
  */
-function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: readonly NodePreview[]): void {
-  const lost = omitted.find(({ variable, loss }) =>
-    loss && answers.some(({ preview }) => preview.turnsOff?.includes(variable))
-  );
+function assertNoLoss({ preview, nodePreviews }: PreviewedRelease, omitted: readonly RoleOption[]): void {
+  const { service } = preview;
+  const lost = omitted.find(({ variable, loss }) => loss && preview.turnsOff?.includes(variable));
   if (lost === undefined) return;
-  const nodes = answers.flatMap(({ node, preview }) => preview.turnsOff?.includes(lost.variable) ? node ?? [] : []);
+  const nodes = [...nodePreviews ?? []].filter(([, one]) => one.turnsOff?.includes(lost.variable)).map(([node]) =>
+    node
+  );
   const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
   throw new CellError(
     "FAILED_PRECONDITION",
@@ -70,13 +72,6 @@ function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: 
       `Repeat ${lost.flags} and the options that belong to it, or add ${negatedFlag(lost)}. ` +
       "Options apply to every node of a deploy. For a single public node, see `cell help guide https`.",
   );
-}
-
-function withoutChangesOf(options: readonly RoleOption[], answer: NodePreview): NodePreview {
-  const { preview } = answer;
-  const isLeft = ({ key }: DeployChange): boolean =>
-    !options.some(({ variable }) => key === VARIABLE_PREFIX + variable);
-  return { ...answer, preview: preview && { ...preview, changes: preview.changes.filter(isLeft) } };
 }
 
 /**

@@ -1,15 +1,7 @@
 import { pollWithin, SECOND, UsageError } from "../../base/mod.ts";
 import type { Member } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import {
-  type Context,
-  type DeployOptions,
-  type DeploySource,
-  report,
-  type Reporter,
-  type Share,
-  type Target,
-} from "../model/mod.ts";
+import { type Context, type DeployOptions, report, type Share, type Target } from "../model/mod.ts";
 import { spread } from "./spread_placement.ts";
 
 /** The time for a suspect node to show that it lives. One missed probe, as in a restart, must not cost it its share. */
@@ -65,15 +57,4 @@ function sharesOf(members: readonly Member[], options: DeployOptions): Share[] {
     };
     return { member, counts };
   }).filter(({ counts }) => counts.replicas !== 0);
-}
-
-/** Runs a role's `settle` hook after its deploy, and reports the warnings that the hook returns. */
-export async function settleRole(
-  context: Reporter,
-  source: DeploySource,
-  service: string,
-  instances: number,
-): Promise<void> {
-  if (typeof source === "string" || source.settle === undefined || instances === 0) return;
-  report(context, "role-warning", service, await source.settle(service, instances));
 }

@@ -1,48 +1,67 @@
 /** Deploys a role to several nodes, by one deploy for each node's share of the instances. */
 import { amended, compareText, mapConcurrent, nameList, sum, toCellError } from "../../base/mod.ts";
+import type { DeployPreview } from "../../service/agent_api/mod.ts";
 import { connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
 import {
   type Context,
+  type DeployContext,
+  type DeployOptions,
   type Outcome,
   type Prepared,
   type PreviewedRelease,
-  type ReleaseOptions,
   report,
   RolloutError,
   type Spreading,
 } from "../model/mod.ts";
-import { previewOnNode, releaseOnNode } from "./node_target.ts";
 
-/** Previews a release on each node with a share. Throws the first refusal, before any node has changed. */
-export async function previewSpread(
+/** Calls `previewOne` for each node with a share. Throws the first refusal, before any node has changed. */
+export async function previewShares(
   context: Context,
-  spread: Spreading,
+  { shares }: Spreading,
   prepared: Prepared,
-  options: ReleaseOptions,
-): Promise<PreviewedRelease> {
-  const previews = await mapConcurrent(spread.shares, NODES_AT_ONCE_MAX, async ({ member: { id, name }, counts }) => {
+  options: DeployOptions,
+  previewOne: (context: Context, share: Prepared, options: DeployOptions) => Promise<DeployPreview>,
+): Promise<Pick<PreviewedRelease, "preview" | "nodePreviews">> {
+  const previews = await mapConcurrent(shares, NODES_AT_ONCE_MAX, async ({ member: { id, name }, counts }) => {
     try {
       await using agent = await connectToAgent({ node: id });
       const share = { ...prepared, request: { ...prepared.request, ...counts } };
-      const { previews: [only] } = await previewOnNode({ ...context, agent }, share, { ...options, on: name });
-      return { node: name, preview: only!.preview };
+      return [name, await previewOne({ ...context, agent }, share, { ...options, on: name })] as const;
     } catch (thrown) {
       const error = toCellError(thrown);
       throw amended(error, { message: `${name}: ${error.message}` });
     }
   });
-  return { ...prepared, placement: { kind: "node", spread }, previews };
+  return { preview: mergedPreview(previews.map(([, preview]) => preview)), nodePreviews: new Map(previews) };
+}
+
+/** Adds the nodes' previews up. A node that gets its first instance loses nothing, so it counts only if all are new. */
+function mergedPreview(all: readonly DeployPreview[]): DeployPreview {
+  const running = all.filter(({ isNew }) => !isNew);
+  const compared = running.length > 0 ? running : all;
+  const changes = new Map(compared.flatMap((one) => one.changes).map((change) => [JSON.stringify(change), change]));
+  const lines = (
+    field: "warnings" | "sandboxWarnings" | "turnsOff",
+  ) => [...new Set(all.flatMap((one) => one[field] ?? []))];
+  return {
+    ...compared[0]!,
+    changes: [...changes.values()],
+    warnings: lines("warnings"),
+    sandboxWarnings: lines("sandboxWarnings"),
+    turnsOff: lines("turnsOff"),
+  };
 }
 
 /**
- * Deploys each node's share, and emits one outcome. Returns the number of instances that are up. If one node fails it
- * throws, and the others keep the release.
+ * Calls `rollOut` for each node's share, and emits one outcome. Returns the number of instances that are up. If one node
+ * fails it throws, and the others keep the release.
  */
-export async function releaseSpread(
-  context: Context,
+export async function releaseShares(
+  context: DeployContext,
   { shares, away }: Spreading,
   release: PreviewedRelease,
-  options: ReleaseOptions,
+  options: DeployOptions,
+  rollOut: (context: DeployContext, share: PreviewedRelease, options: DeployOptions) => Promise<number>,
 ): Promise<number> {
   const { service } = release.built;
   const outcomes: Outcome[] = [];
@@ -55,13 +74,15 @@ export async function releaseSpread(
     try {
       await using agent = await connectToAgent({ node: id });
       const share = { ...release, request: { ...release.request, ...counts } };
-      return await releaseOnNode({ ...context, agent, emit }, share, { ...options, on: name });
+      return await rollOut({ ...context, agent, emit }, share, { ...options, on: name });
     } catch (error) {
       failures.push({ node: name, nodeId: id, reason: toCellError(error).message });
       return 0;
     }
   });
-  if (outcomes.length > 0) await context.emit({ kind: "outcome", outcome: { ...merged(outcomes), skipped: failures } });
+  if (outcomes.length > 0) {
+    await context.emit({ kind: "outcome", outcome: { ...mergedOutcome(outcomes), skipped: failures } });
+  }
   const others = (await context.agent.discover(service))
     .filter(({ nodeId }) => !shares.some(({ member }) => member.id === nodeId)).map(({ node }) => node);
   if (others.length > 0) {
@@ -78,7 +99,7 @@ export async function releaseSpread(
 }
 
 /** Adds the nodes' outcomes up. Each node numbers its releases, so the release is that of one that has changed. */
-function merged(outcomes: readonly Outcome[]): Outcome {
+function mergedOutcome(outcomes: readonly Outcome[]): Outcome {
   const total = (field: "keep" | "wanted" | "up"): number => sum(outcomes.map((one) => Number(one[field])));
   const first = outcomes.find(({ action }) => action !== "unchanged") ?? outcomes[0]!;
   return {

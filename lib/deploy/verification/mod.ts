@@ -7,5 +7,5 @@
  */
 export { HeldResults } from "./held_results.ts";
 export { VERIFICATION_CODES, verifyDeploy } from "./verify_deploy.ts";
-export { askReports, type ServicePlace, servicePlaceOf } from "./node_reports.ts";
+export { askReports } from "./node_reports.ts";
 export { discardedFiles, replacesContainer } from "./unsaved_data.ts";

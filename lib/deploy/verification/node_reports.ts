@@ -1,15 +1,8 @@
 import { nameList, SECOND, toCellError } from "../../base/mod.ts";
-import type { ServiceReport } from "../../service/agent_api/mod.ts";
+import type { Member, ServiceReport } from "../../service/agent_api/mod.ts";
 import { type AgentClient, askNodes } from "../../service/agent_client/mod.ts";
-import type { PreviewedRelease } from "../model/mod.ts";
 
 const ANSWER_MS_MAX = 5 * SECOND;
-
-/** A service, and where it runs: on the agent's node, where the cluster keeps it, or on the nodes with these ids. */
-export interface ServicePlace {
-  readonly service: string;
-  readonly where: "node" | "cluster" | readonly string[];
-}
 
 /** A service on one node. `node` is undefined for the agent's own. */
 export type NodeReport = ServiceReport & { readonly node: string | undefined };
@@ -20,35 +13,24 @@ export interface NodeReports {
   readonly failure: string | undefined;
 }
 
-/** The place of a release. */
-export function servicePlaceOf({ built: { service }, placement }: PreviewedRelease): ServicePlace {
-  const shares = placement.kind === "node" ? placement.spread?.shares : undefined;
-  return { service, where: shares?.map(({ member }) => member.id) ?? placement.kind };
-}
+/** The nodes to ask: those that run a service, all that have it, or those with these names. */
+type Asked = "running" | "all" | readonly string[];
 
-/** The nodes to ask: those that run a service, or all that have it. */
-type Holders = "running" | "all";
-
-/** Asks each node once for all the services. Never throws. */
+/** Asks each node once for all the services. Only `agent` is asked for its node's own. Never throws. */
 export async function askReports(
   agent: AgentClient,
-  places: readonly ServicePlace[],
+  services: string[],
   sinceMs: number,
-  asking: Holders = "running",
+  asking: Asked = "running",
 ): Promise<NodeReports> {
-  const services = places.map(({ service }) => service);
   // The nodes get a length of time, because their clocks may differ from this one.
   const ask = (one: AgentClient): Promise<ServiceReport[]> => one.look(services, performance.now() - sinceMs);
   try {
-    if (places.every(({ where }) => where === "node")) {
+    const asked = await membersToAsk(agent, services, asking);
+    if (asked === undefined) {
       return { reports: (await ask(agent)).map((report) => ({ ...report, node: undefined })), failure: undefined };
     }
-    const [members, ...ids] = await Promise.all([
-      agent.members(),
-      ...places.map((one) => nodeIdsOf(agent, one, asking)),
-    ]);
-    const asked = members.filter(({ id, state }) => state === "alive" && ids.flat().includes(id));
-    const answers = await askNodes(asked, ask, ANSWER_MS_MAX);
+    const answers = await askNodes(asked.filter(({ state }) => state === "alive"), ask, ANSWER_MS_MAX);
     const silent = answers.filter(({ error }) => error !== undefined && error.code !== "PERMISSION_DENIED");
     return {
       reports: answers.flatMap(({ member, value = [] }) => value.map((report) => ({ ...report, node: member.name }))),
@@ -59,15 +41,13 @@ export async function askReports(
   }
 }
 
-async function nodeIdsOf(
-  agent: AgentClient,
-  { service, where }: ServicePlace,
-  asking: Holders,
-): Promise<readonly string[]> {
-  if (typeof where !== "string") return where;
-  const kept = await agent.kept(service);
-  // The cluster is about to take the service over, from whichever node has it.
-  if (kept === null && asking === "all") return (await agent.members()).map(({ id }) => id);
-  const holders = kept?.holders ?? [];
-  return holders.filter(({ wanted, up }) => asking === "all" || wanted > 0 || up > 0).map(({ nodeId }) => nodeId);
+/** Returns undefined if the cluster has none of the services. */
+async function membersToAsk(agent: AgentClient, services: string[], asking: Asked): Promise<Member[] | undefined> {
+  if (typeof asking !== "string") return (await agent.members()).filter(({ name }) => asking.includes(name));
+  const kept = (await Promise.all(services.map((service) => agent.kept(service)))).filter((one) => one !== null);
+  if (kept.length === 0) return undefined;
+  const holders = kept.flatMap(({ holders }) => holders).filter(({ wanted, up }) =>
+    asking === "all" || wanted + up > 0
+  );
+  return (await agent.members()).filter(({ id }) => holders.some(({ nodeId }) => nodeId === id));
 }

@@ -2,7 +2,7 @@ import type { DeployPreview } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { VARIABLE_PREFIX } from "../consequences/mod.ts";
-import { askReports, type NodeReport, type ServicePlace } from "./node_reports.ts";
+import { askReports, type NodeReport } from "./node_reports.ts";
 
 /** Whether a release has another package or other variables. An image then starts without the files of its root. */
 export function replacesContainer({ changes }: Pick<DeployPreview, "changes">): boolean {
@@ -12,10 +12,10 @@ export function replacesContainer({ changes }: Pick<DeployPreview, "changes">): 
 /** Finds the data that images have outside of their volumes, also while they are stopped or sleep. Never throws. */
 export async function discardedFiles(
   agent: AgentClient,
-  places: readonly ServicePlace[],
+  services: string[],
 ): Promise<{ findings: KnownFinding[]; failure: string | undefined }> {
-  if (places.length === 0) return { findings: [], failure: undefined };
-  const { reports, failure } = await askReports(agent, places, performance.now(), "all");
+  if (services.length === 0) return { findings: [], failure: undefined };
+  const { reports, failure } = await askReports(agent, services, performance.now(), "all");
   return { findings: unsavedDataFindings(reports), failure };
 }
 

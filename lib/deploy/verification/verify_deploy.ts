@@ -5,7 +5,7 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 import { programEvents } from "../../service/proxy_protocol/mod.ts";
 import { type Context, type DeployOptions, type PreviewedRelease, TaskProgress } from "../model/mod.ts";
 import { crashFindings } from "./crash_findings.ts";
-import { askReports, type NodeReport, servicePlaceOf } from "./node_reports.ts";
+import { askReports, type NodeReport } from "./node_reports.ts";
 import { unsavedDataFindings } from "./unsaved_data.ts";
 
 /**
@@ -50,10 +50,11 @@ export async function verifyDeploy(context: Context, plan: VerifiedPlan): Promis
     crashes.length > 0
       ? crashes.some((crash) => crash.isUndecided || mayRecover(node, crash))
       : workers.includes(service) && upMs !== null && upMs < watchMs;
+  const names = services.map(({ built }) => built.service);
   using progress = new TaskProgress(context);
   const { reports, failure } = await pollWithin(
     WAIT_MS_MAX,
-    () => askReports(context.agent, services.map(servicePlaceOf), beganAtMs),
+    () => askReports(context.agent, names, beganAtMs, services[0]?.nodePreviews?.keys().toArray()),
     ({ reports }) => {
       const open = [...new Set(reports.filter(isOpen).map(({ service }) => service))];
       if (open.length > 0) progress.update(`watching ${nameList(open)} for crashes`);
