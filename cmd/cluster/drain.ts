@@ -1,4 +1,4 @@
-import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
+import type { DrainProgress, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
@@ -26,12 +26,13 @@ export function command(program: Program): AnyCommand {
       "Move all services with placement and all stored events off a node, without losing a call. The node stays a " +
       "member, and takes no replica until --undo, also after a reboot.",
     examples: [
-      ["cell drain pi", "returns when pi may be switched off"],
+      ["cell drain pi", "returns when they have moved"],
       ["cell drain pi --undo", "pi takes its share again"],
     ],
     notes: "Exit code 1, and nothing moves, when a service has no other node to go to.\n" +
       "Exit code 1 also when no node takes its events, except with --leave-data.\n" +
-      "Roles and services without placement stay; `cell move` moves such a service.",
+      "A service without placement stays, and is down while its only node is off.\n" +
+      "`cell move` moves it. A role without placement stays too.",
   })
     .argument("<node>", "its name or id")
     .option("--undo", "let the node take replicas again")
@@ -52,7 +53,8 @@ export function command(program: Program): AnyCommand {
       }
       const wasPublic = await askForAdvice(`whether ${name} is public`, agent.publicNode()) !== null;
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
-      const copied = remaining.length > 0 ? [] : (await agent.fleet()).services.filter(({ copies }) => copies);
+      const { services } = await agent.fleet();
+      const copied = remaining.length > 0 ? [] : services.filter(({ copies }) => copies);
       if (copied.length > 0) await settleStoreMembers(printingContext(agent), () => openStore(program), name);
       warn([...neededCopyWarnings(copied, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)]);
       const problem = remaining.length > 0 ? await agent.handOverAfterDrain() : await handOverEvents(agent, name);
@@ -67,11 +69,21 @@ export function command(program: Program): AnyCommand {
       // services with replicated data. Its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (json) await printJson({ node: name, isDrained: remaining.length === 0, remaining, staying });
-      if (staying.length > 0) warn([`without placement, and still on ${name}: ${nameList(staying)}`]);
+      warn(stayingWarnings(name, staying, services));
       if (wasPublic && !byHand.includes("gateway")) {
         warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);
       }
     });
+}
+
+/** Names the services that a drain leaves on `node`. Only the cluster's can be moved, and not a node's own. */
+function stayingWarnings(node: string, staying: readonly string[], services: readonly KeptService[]): string[] {
+  if (staying.length === 0) return [];
+  const pinned = staying.find((one) => services.some(({ name }) => name === one));
+  const advice = pinned === undefined ? "" : `. To move one: cell move ${pinned} ${node} NODE`;
+  return [
+    `without placement, and still on ${node}: ${nameList(staying)}. No other node stands in while it is off${advice}`,
+  ];
 }
 
 /** Drains a node and returns the last progress report, or the first with `isDetached`. */
