@@ -1,6 +1,6 @@
 /** The interfaces through which the fleet, the cluster's service scheduler, uses the rest of the agent. */
 import type { KeepRequest } from "../service/agent_api/mod.ts";
-import { type FleetLeases, type ListedName, type Release, type SecretChange, type Sizing } from "./core/mod.ts";
+import type { FleetLeases, ListedName, Release, SecretChange, Sizing } from "./core/mod.ts";
 import type { RuleCheck } from "./deploy_scaling_rules.ts";
 
 /** Identifies the package and the sealed settings of a release. */
@@ -77,7 +77,7 @@ export interface DeployPort {
   checkHere(request: KeepRequest, env: KeepRequest["env"]): Promise<string[]>;
   /**
    * Returns all variables of a request's release, or undefined if they stay, and lines for the user. `tried` is the
-   * release that it continues; without one, it continues the deployment that it takes over.
+   * release that it continues; without one, it continues this node's own service.
    */
   variablesOf(
     request: KeepRequest,
@@ -103,11 +103,6 @@ export interface DeployPort {
    * `running` is empty, checks against the node's own service that the package takes over.
    */
   assertCompatible(request: KeepRequest, running: readonly Release[]): Promise<void>;
-  /**
-   * Returns the variables of a service that was deployed to this node only; undefined if it has none outside its sealed
-   * settings.
-   */
-  environmentOf(service: string): Readonly<Record<string, string>> | undefined;
   /**
    * Returns the hash of the local release's encrypted settings. `isMarked` is true if the cluster placed that release
    * here.

@@ -1,4 +1,4 @@
-import { type KeepAnswer, type KeepRequest, type NodeChange, type ScalingChange } from "../service/agent_api/mod.ts";
+import type { KeepAnswer, KeepRequest, NodeChange, ScalingChange } from "../service/agent_api/mod.ts";
 import {
   CellError,
   decodeConditions,
@@ -16,7 +16,6 @@ import {
   dataText,
   DEFAULT_SIZING,
   type FoundFiles,
-  isDeployedByHand,
   isPinned,
   isPinnedTo,
   isStoppedOn,
@@ -43,22 +42,21 @@ import {
   withRules,
 } from "./deploy_scaling_rules.ts";
 import { readRepair } from "./read_repair.ts";
-import {
-  type Adoption,
-  type ArtifactsPort,
-  type DeployPort,
-  type LeasePort,
-  type PreparedSettings,
-  type ReleaseArtifacts,
+import type {
+  Adoption,
+  ArtifactsPort,
+  DeployPort,
+  LeasePort,
+  PreparedSettings,
+  ReleaseArtifacts,
 } from "./agent_interfaces.ts";
-import { inheritedSettings, TRIAL_WAIT_MS_MAX, waitForSecretsRollout } from "./secret_safety_checks.ts";
 import {
-  assertCanary,
-  assertMayOverlap,
-  assertParallel,
-  assertPlainTakeover,
-  conditionsBeside,
-} from "./species_checks.ts";
+  assertMayTakeOver,
+  inheritedSettings,
+  TRIAL_WAIT_MS_MAX,
+  waitForSecretsRollout,
+} from "./secret_safety_checks.ts";
+import { assertCanary, assertMayOverlap, assertParallel, conditionsBeside } from "./species_checks.ts";
 
 /** The dependencies of a `DesiredStateEditor`. */
 export interface EditorOptions {
@@ -108,10 +106,9 @@ export class DesiredStateEditor {
       if (changes.tried(service, sha256)?.id !== tried?.id) throw changedMeanwhile(service);
       const wasCopied = fleet.plan(service)?.size.hasCopies === true;
       if (sizing.hasCopies && !wasCopied) await this.options.leases.assertPossible(service);
-      const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
       const continued = current === undefined ? inheritedSettings(session, deploys, request) : tried!.settings;
       const release = { service, package: sha256, settings: continued, where: sizing.where };
-      const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env, current });
+      const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env: request.env, current });
       warnings.push(...ofNode, ...ofArtifacts);
       this.#assertStill(session, service, current);
       const code = core.records.table.get("code", service);
@@ -332,7 +329,7 @@ export class DesiredStateEditor {
     return this.#serialized(service, (session) => this.#merge(session, service), writer);
   }
 
-  /** Changes a kept service's replica count, placement or scaling settings. Throws NOT_FOUND. */
+  /** Changes a service's replica count, placement or scaling settings. Throws NOT_FOUND. */
   resize(service: string, change: (before: Sizing) => Partial<Sizing>): Promise<void> {
     return this.#serialized(service, async (session) => {
       const { changes } = session;
@@ -515,7 +512,7 @@ export class DesiredStateEditor {
     const tried = changes.tried(service, request.package);
     const ofPackage = await deploys.conditionsOf(
       { service, package: request.package, settings: tried?.settings },
-      request.env ?? (tried === undefined ? deploys.environmentOf(service) : undefined),
+      request.env,
     );
     const before = changes.current(service);
     const proved = changes.proved(service);
@@ -542,7 +539,9 @@ export class DesiredStateEditor {
     const sizing = sizingNow();
     const filesOn = nodesWithWantedData(reportsOf(service, core.context)).find(({ id }) => files.get(id) !== null);
     assertMayFollowCallers(service, sizing, before?.size, filesOn && dataText(service, filesOn, files.get(filesOn.id)));
-    if (proved.length === 0 && isDeployedByHand(service, core)) assertPlainTakeover(request);
+    if (proved.length === 0) {
+      assertMayTakeOver(request, core, deployed !== undefined || deploys.names().includes(service));
+    }
     if (beside.length > 0) assertMayOverlap(`deploying ${service} beside its other species`, before!.size, sizing);
     if (request.parallel) assertParallel(service, species, proved);
     if (canary !== undefined) {

@@ -77,8 +77,8 @@ export interface HeardNote {
 
 /**
  * Runs this node's part of the fleet, the scheduler that keeps services running across the cluster. It works with the
- * network on or off, and costs nothing on a standalone machine without kept services. After a node leaves its cluster,
- * its kept services continue as single-node deployments.
+ * network on or off, and costs nothing on a standalone machine without services. After a node leaves its cluster,
+ * its services go on as its own.
  */
 export class FleetDriver {
   /** Notified after each step of the core. */
@@ -171,7 +171,7 @@ export class FleetDriver {
   }
 
   /**
-   * Whether the cluster manages (keeps) a service. Every deploy asks this, so it waits for the other nodes' records
+   * Whether the cluster has a service. Every deploy asks this, so it waits for the other nodes' records
    * only if this node already has a record of the service.
    */
   async isKept(service: string): Promise<boolean> {
@@ -238,13 +238,13 @@ export class FleetDriver {
     return this.placement?.desiredState(service);
   }
 
-  /** Reports whether node `id` accepts all writers of a kept service's records as managers. */
+  /** Reports whether node `id` accepts all writers of a service's records as managers. */
   isObeyedBy(service: string, id: string): boolean {
     const node = this.#session?.core.membership.get(id);
     return node !== undefined && this.desiredState(service)?.authors.every((author) => obeys(node, author)) === true;
   }
 
-  /** Returns the artifacts of a kept service's newest release, if this node accepts its records. */
+  /** Returns the artifacts of a service's newest release, if this node accepts its records. */
   current(service: string): ReleaseArtifacts | undefined {
     return releaseArtifactsOf(this.desiredState(service))[0];
   }
@@ -298,7 +298,9 @@ export class FleetDriver {
   #follow(): Promise<void> {
     return this.#queue = this.#queue.then(() => this.#refit()).catch((error: unknown) => {
       const failure = toCellError(error);
-      if (failure.message !== this.#failure?.message) this.options.log(`error: kept services: ${failure.message}`);
+      if (failure.message !== this.#failure?.message) {
+        this.options.log(`error: the records of the cluster's services: ${failure.message}`);
+      }
       this.#failure = failure;
       this.#resumeAll();
     });

@@ -18,11 +18,11 @@ import { withRule } from "../service/findings/mod.ts";
 import {
   type FleetCore,
   isCopyBeingReplaced,
-  isDeployedByHand,
   isPublicNode,
   isRecordSubject,
   MANY_NODES,
   type MemberNode,
+  nodesWithOwn,
   noRefusals,
   whereaboutsOf,
 } from "./core/mod.ts";
@@ -59,11 +59,8 @@ export interface FleetServiceOptions {
   failureText(service: string, reason: string): string | undefined;
 }
 
-/**
- * Implements the agent's RPC methods for the services that the cluster places on nodes and keeps
- * running.
- */
-export class FleetService implements Omit<FleetApi, "releases" | "changeOn"> {
+/** Implements the agent's RPC methods for the cluster's services. */
+export class FleetService implements Omit<FleetApi, "releases" | "rollback" | "undoRelease" | "changeOn"> {
   constructor(private readonly options: FleetServiceOptions) {}
 
   async nodeExposures(): Promise<NodeExposure[]> {
@@ -126,14 +123,6 @@ export class FleetService implements Omit<FleetApi, "releases" | "changeOn"> {
 
   keep(request: KeepRequest): Promise<KeepAnswer> {
     return this.options.editor.keep(request);
-  }
-
-  rollback(service: string, to?: number): Promise<KeepAnswer> {
-    return this.options.editor.rollback(service, to);
-  }
-
-  undoRelease(service: string): Promise<KeepAnswer> {
-    return this.options.editor.rollback(service, undefined, { isExact: true });
   }
 
   async move(service: string, from: string, to: string, leaveData: boolean): Promise<void> {
@@ -221,7 +210,7 @@ export class FleetService implements Omit<FleetApi, "releases" | "changeOn"> {
 
 /** Whether no node has a service of this name as its own, and no stranger's records have a release of it. */
 function isFreeName(service: string, core: FleetCore): boolean {
-  return !isDeployedByHand(service, core) && !core.plan(service)?.releases.length;
+  return nodesWithOwn(service, core).length === 0 && !core.plan(service)?.releases.length;
 }
 
 function progressOf(core: FleetCore | undefined, service: string): KeptProgress {

@@ -1,7 +1,7 @@
 /** The checks that keep a deploy from losing secrets, or from giving them to more nodes than anybody has asked for. */
 import type { KeepRequest } from "../service/agent_api/mod.ts";
-import { CellError, MS, notStartedError, SECOND } from "../base/mod.ts";
-import { obeys } from "./core/mod.ts";
+import { CellError, MS, nameList, notStartedError, SECOND } from "../base/mod.ts";
+import { type FleetCore, nodesWithOwn, obeys } from "./core/mod.ts";
 import type { FleetDriver } from "./fleet_driver.ts";
 import type { FleetSession } from "./core_io_session.ts";
 import type { ArtifactsPort, DeployPort } from "./agent_interfaces.ts";
@@ -39,6 +39,27 @@ export async function waitForSecretsRollout(
   }
   const advice = "Nothing was done; try again when cell status --all shows its end";
   throw new CellError("ABORTED", `changing ${service}: ${change} still rolls out. ${advice}`, { retryable: true });
+}
+
+/**
+ * Checks a first release, which replaces the services that nodes have as their own under its name. Throws
+ * FAILED_PRECONDITION unless this node `hasSettings` of it to continue, and for `--parallel` and `--canary`.
+ */
+export function assertMayTakeOver(
+  { service, parallel, canary }: KeepRequest,
+  core: FleetCore,
+  hasSettings: boolean,
+): void {
+  const nodes = nameList(nodesWithOwn(service, core));
+  if (nodes === "" || (hasSettings && !parallel && canary === undefined)) return;
+  const advice = hasSettings
+    ? `First deploy the code that runs, without ${parallel ? "--parallel" : "--canary"}`
+    : "Run this command on the node whose variables and secrets you want to keep. " +
+      "For a node that is gone for good: cell members remove NODE";
+  throw notStartedError(
+    "FAILED_PRECONDITION",
+    `deploying ${service}: it is still a node's own, on ${nodes}. ${advice}`,
+  );
 }
 
 /**

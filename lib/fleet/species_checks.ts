@@ -1,5 +1,4 @@
 /** The checks that a service and its nodes have to pass for `--parallel` and `--canary`. */
-import type { KeepRequest } from "../service/agent_api/mod.ts";
 import {
   BEFORE_RELEASE_CONDITION,
   type CellError,
@@ -75,19 +74,6 @@ export function assertCanary(
   if (runningSpeciesOf(proved).slice(1).some((release) => release.species === species)) {
     throw refusal(what, `${species} is an old species, and only the newest one can have a canary`);
   }
-}
-
-/**
- * Throws FAILED_PRECONDITION if a deploy that takes over a node's own service has `--parallel` or
- * `--canary`.
- */
-export function assertPlainTakeover({ service, parallel, canary }: KeepRequest): void {
-  if (!parallel && canary === undefined) return;
-  const option = parallel ? "--parallel" : "--canary";
-  throw refusal(
-    `deploying ${service} with ${option}`,
-    "it is still a node's own. First deploy the code that runs, without that option",
-  );
 }
 
 function refusal(what: string, why: string): CellError {

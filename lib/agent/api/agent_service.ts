@@ -89,7 +89,8 @@ export interface AgentProcess {
  * the change, and only then notifies the supervisor. So an acknowledged change survives a crash, and a change that
  * could not be stored has no effect.
  */
-export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, FindingsApi, ReadingsApi {
+export class AgentService
+  implements Omit<AgentApi, "reach" | "deployCanary" | "deployScaled">, FindingsApi, ReadingsApi {
   readonly #findings: NodeFindings;
 
   constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {
@@ -135,10 +136,6 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, F
 
   findings(): Promise<Finding[]> {
     return this.#findings.all();
-  }
-
-  deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
-    return this.deploy({ ...request, canary: share });
   }
 
   deploy(request: ReleaseRequest): Promise<DeployAnswer> {

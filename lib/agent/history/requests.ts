@@ -41,7 +41,6 @@ const DESCRIBERS: Describers = {
     released("undone", answer, `the deploy kept crashing and was undone; release ${answer.again} runs again`),
   restoreAppMember: (answer, app, service) =>
     answer ? rolledBack(answer) : [{ kind: "rollback", service, text: `ended by a rollback of ${app}` }],
-  setSecret: (answer, service, name, value) => secretsChanged(answer, service, [{ name, value }]),
   setSecrets: secretsChanged,
   provideSecrets: (answers, _app, _made, receivers) =>
     receivers.filter(({ lacks }) => lacks.length > 0).flatMap(({ service, lacks }) => {

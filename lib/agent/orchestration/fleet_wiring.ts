@@ -80,7 +80,6 @@ export class FleetWiring {
   readonly editor: DesiredStateEditor;
   readonly leases: DataLeases;
   readonly failover: FailoverWait;
-  readonly takeover: TakeoverSettings;
   readonly artifacts: FleetArtifacts;
   readonly sealed: LocalSealedSettings;
   readonly sites: SitesService;
@@ -126,7 +125,7 @@ export class FleetWiring {
     this.images = new KeptImages(fleet, artifacts, options.images);
     this.sites = new SitesService(local, fleet, cluster, log);
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
-    this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
+    const takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
     this.scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
     this.failover = new FailoverWait({
       fleet,
@@ -134,8 +133,7 @@ export class FleetWiring {
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
     const deploys = new DeployChecks(local, cluster, fleet, artifacts, host.files);
-    this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
-    const { editor, takeover } = this;
+    const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, heldBack, log });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.handlers = this.#createHandlers(deploys, merger);
@@ -211,7 +209,7 @@ export class FleetWiring {
       }),
       service,
       this.sites,
-      new RollbackService(local, fleet, service),
+      new RollbackService(local, fleet, editor),
       this.#species,
       new AppsService(local, cluster, this),
       new SecretsService(local, this),
@@ -230,7 +228,6 @@ export class FleetWiring {
       current: (service) => this.fleet.current(service),
       packagesOf: (service) => this.packagesOf(service),
       releases: () => this.fleet.releaseArtifacts() ?? [],
-      takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
       makeRoom: (base, isShort) => this.options.local.makeRoom(base, isShort),
       onPackageStored: () => void local.assets.updateAll(),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),

@@ -121,7 +121,6 @@ export async function previewDeploy(
     ...preview,
     warnings: [...preview.warnings ?? [], ...warnings],
     sandboxWarnings: [...sandboxWarnings],
-    isSwap: plan.action === "swapping",
     isDown: local.supervisor.core.service(service)?.state === "down",
   };
 }

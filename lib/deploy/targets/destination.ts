@@ -5,6 +5,7 @@ import { type AgentClient, assertMayName, connectToAgent, nodesOf } from "../../
 import { type DeployOptions, type Release, report, type Reporter, type Target } from "../model/mod.ts";
 import { hasPlacement } from "./placement_options.ts";
 import { roleTarget } from "./role_target.ts";
+import { findService } from "../rollout/mod.ts";
 
 /** Where a release goes, and the agent that takes it. The caller closes `agent`. */
 export interface Destination {
@@ -13,6 +14,8 @@ export interface Destination {
   readonly on: string | undefined;
   readonly target: Target;
 }
+
+type NamedNode = { readonly node: string; readonly nodeId?: string };
 
 /**
  * Connects to the agent that takes a release. Throws UsageError for options that contradict each other, before it
@@ -30,10 +33,11 @@ export async function connectToDestination(
   try {
     const kept = isPlaced || name === undefined ? null : await agent.kept(name);
     assertMayName(kept, on);
-    if (isPlaced || name === undefined || (kept !== null && !kept.isPinned)) {
-      return { agent, on, target: { kind: "cluster" } };
-    }
     const { source } = release;
+    if (isPlaced || name === undefined || (kept !== null && !kept.isPinned)) {
+      const owner = isPlaced && typeof source !== "string" ? await onlyOtherOwner(agent, name!) : undefined;
+      return await movedTo(owner, { agent, on, target: { kind: "cluster" } });
+    }
     if (typeof source !== "string") {
       return { agent, on, target: await roleTarget({ ...context, agent }, source, name, options) };
     }
@@ -68,10 +72,22 @@ async function pinnedDestination(
   const nodes = [...new Set([...before.map(({ nodeId }) => nodeId), ...named === undefined ? [] : [named]])];
   const target = { kind: "cluster", pinned: { nodes, named } } as const;
   const other = before.find(({ state }) => state !== "missing");
-  if (other === undefined || before.some(({ nodeId }) => nodeId === self.id)) return { agent, on, target };
-  const there = await connectToAgent({ node: other.nodeId });
-  await agent.close();
-  return { agent: there, on: other.node, target };
+  const isHere = before.some(({ nodeId }) => nodeId === self.id);
+  return await movedTo(isHere ? undefined : other, { agent, on, target });
+}
+
+/** Returns the one other node that has a role as its own, unless this one has it too. A placement continues its options. */
+async function onlyOtherOwner(agent: AgentClient, role: string): Promise<NamedNode | undefined> {
+  const [node, second] = await findService(agent, role) === null ? (await agent.whereabouts(role)).deployedOn : [];
+  return node === undefined || second !== undefined ? undefined : { node };
+}
+
+/** Exchanges the agent of a destination for that of `other`, if there is one. */
+async function movedTo(other: NamedNode | undefined, destination: Destination): Promise<Destination> {
+  if (other === undefined) return destination;
+  const agent = await connectToAgent({ node: other.nodeId ?? other.node });
+  await destination.agent.close();
+  return { ...destination, agent, on: other.node };
 }
 
 /** Returns a source's service name and cell.toml. If they cannot be read, the build reports why. */

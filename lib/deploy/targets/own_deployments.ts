@@ -16,7 +16,7 @@ export async function checkOwnDeployments(
   const { node } = await agent.status();
   const others = (kept?.byHand ?? (await agent.whereabouts(service)).deployedOn).filter((name) => name !== node);
   if (typeof source !== "string") {
-    // Of a role that is not on this node, the agent fetches the settings.
+    // The agent refuses a role that only other nodes have.
     if (!isHere || others.length === 0) return;
     const text = `${service} loses the options and secrets that it has only on ${nameList(others)}`;
     return report(context, "settings-lost", service, `${text}. The cluster gets those of ${node}`);

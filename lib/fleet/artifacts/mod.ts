@@ -20,7 +20,7 @@
  * ls` can show which secrets a removed node could read.
  *
  * **A node's own services** store their secrets in the same files, with their node as the only listed reader. A
- * manager that takes such a service over gets a copy (`PeerApi.takeoverSettings`) without being listed as a reader.
+ * manager that adopts such a service gets a copy (`PeerApi.takeoverSettings`) without being listed as a reader.
  *
  * **Invariants.** Plaintext exists only in memory. A stored envelope's key is wrapped only for the X25519 key in the
  * signed record of a node that meets the current conditions, and only if this node accepts the writers of those

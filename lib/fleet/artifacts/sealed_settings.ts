@@ -46,11 +46,6 @@ export interface SettingsChange {
   readonly secrets?: readonly SecretEdit[] | undefined;
   /** Withholds the backup's key from the workers of this release and of all later ones. */
   readonly withholdsKey?: boolean;
-  /**
-   * The secrets of a deployment that is taken over from another node. Pending local secrets override them. Used only
-   * without `before`.
-   */
-  readonly takenOver?: Variables | undefined;
   /** Secrets to copy from the settings with the given hash. A secret whose `settings` is undefined is removed. */
   readonly merged?:
     | readonly { readonly name: string; readonly atMs: number; readonly settings: string | undefined }[]
@@ -94,11 +89,7 @@ export class SealedSettings {
       const withWriter = readers.some(({ id }) => id === self.id) ? readers : [...readers, self];
       list = { ...list, env: text === "" ? undefined : await this.#envelopeFor(service, text, list.env, withWriter) };
     }
-    const taken = Object.entries(change.takenOver ?? {}).map(([name, value]) => ({ name, value }))
-      .filter(({ name }) => name !== WITHHELD_KEY_MARK && !list.secrets.some((secret) => secret.name === name));
-    for (const secret of [...taken, ...secrets ?? []]) {
-      list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
-    }
+    for (const secret of secrets ?? []) list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
     for (const { name, atMs, settings } of change.merged ?? []) {
       const other = await this.listedSecrets({ ...before!, settings });
       // The merged release would still lack the change, so each merge would cause another one.

@@ -313,7 +313,7 @@ export class FleetCore implements FleetState {
     this.#pauses.onStep(service, plan.live.length, steadyMs() - startMs, steadyMs());
   }
 
-  /** Returns the kept services, the local services, and the services for which this node has published a status. */
+  /** Returns the cluster's services, the local services, and the services for which this node has published a status. */
   #namesToReconcile(): string[] {
     const { table } = this.records;
     const { host, keys } = this.options;

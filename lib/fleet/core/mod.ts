@@ -31,7 +31,7 @@ export { canaryOf, OBSERVE_MS_DEFAULT } from "./canary.ts";
 export { OLD_SPECIES_MAX, runningSpeciesOf } from "./old_species.ts";
 export { SecretEdits } from "./secret_edits.ts";
 export type { ListedName, SecretChange } from "./secret_changes.ts";
-export { type Absence, absenceOf, isDeployedByHand, whereaboutsOf } from "./service_whereabouts.ts";
+export { type Absence, absenceOf, nodesWithOwn, whereaboutsOf } from "./service_whereabouts.ts";
 export { type DesiredState, type Plan, reportsOf } from "./service_plan.ts";
 export { fingerprintOf, isPersonal, isRecordSubject, readRecord, serviceOf } from "./signed_record.ts";
 export { PORT_CLAIMS, publishPortClaims, recordedPortClaims } from "./port_claims.ts";

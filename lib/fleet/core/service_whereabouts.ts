@@ -38,9 +38,9 @@ export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
   };
 }
 
-/** Reports whether any node has the service as its own. */
-export function isDeployedByHand(service: string, core: FleetCore): boolean {
-  return reportsOf(service, core.context).values().some(({ status }) => status.isByHand);
+/** Returns the sorted names of the nodes that have the service as their own. */
+export function nodesWithOwn(service: string, core: FleetCore): string[] {
+  return namesOf([...reportsOf(service, core.context).values()].filter(({ status }) => status.isByHand));
 }
 
 /**

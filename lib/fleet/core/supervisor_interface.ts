@@ -8,7 +8,7 @@ export interface LocalState {
   readonly number: number;
   /** The id of the cluster's release that this node has started but not yet promoted. */
   readonly candidate: VersionId | undefined;
-  /** The kept releases here that cannot start, because their `before_release` has not succeeded. @default none */
+  /** The cluster's releases here that cannot start, because their `before_release` has not succeeded. @default none */
   readonly awaitingBeforeRelease?: readonly VersionId[];
   readonly replicas: number;
   /** The number of instances that answer calls. */

@@ -26,8 +26,6 @@ export interface DeployPreview {
   warnings?: string[];
   /** The sandbox warnings that the deploy would return. */
   sandboxWarnings?: string[];
-  /** For a deploy to one node, whether a new release would start beside the running one. */
-  isSwap?: boolean;
   /** For a deploy to one node, whether the service has failed there, so that no instance is up. */
   isDown?: boolean;
   /** The name of the built-in role, if the service is one. */

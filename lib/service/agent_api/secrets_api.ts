@@ -25,14 +25,9 @@ export interface SecretSetting {
 /** The methods of the service `nucleus` that are about secrets. */
 export interface SecretsApi {
   /**
-   * Encrypts a secret for the nodes on which the cluster may run `service`, and creates a release with it. A null
-   * `value` removes the secret. Returns null if the service has no release yet: the secret then waits a week for a
-   * deploy from this node. Throws INVALID_ARGUMENT, and NOT_FOUND for the removal of an unknown secret.
-   */
-  setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null>; // @local
-  /**
-   * Like `setSecret`, for several secrets in one release, and also for a service that is deployed on this node alone.
-   * `follow` reports the release's progress.
+   * Encrypts secrets for the nodes that may run `service`, and creates one release with them. Returns null if the
+   * service has no release yet: the secrets then wait a week for a deploy from this node. Throws INVALID_ARGUMENT, and
+   * NOT_FOUND for the removal of an unknown secret.
    */
   setSecrets(service: string, secrets: SecretSetting[]): Promise<KeepAnswer | null>; // @remote
   /** The secrets of a service's current release, or those that wait for its first one. Sorted by name. */

@@ -132,10 +132,7 @@ export interface DeployRequest {
   observeMs?: number;
 }
 
-/**
- * A deploy request with scaling rules. It is a separate type because agents of the released commit 5e40779 refuse a
- * `DeployRequest` with more properties.
- */
+/** A deploy request with scaling rules. */
 export interface ScaledDeployRequest extends DeployRequest {
   /** The autoscaler's rules other than `cpuTarget`. They replace all previous rules, even if empty. */
   scaling?: ScalingRules;
@@ -198,9 +195,9 @@ export interface AgentApi {
    * callers and neither `parallel` nor `force` is set. `data.changes` then lists the changes from `data.release`.
    */
   deploy(request: DeployRequest): Promise<DeployAnswer>; // @remote
-  /** Like `deploy`. The new release gets only `share` of the calls, above 0 and at most 1, while it is watched. */
+  /** Like `deployScaled` without rules. The commands of Cell 0.4.0 call it. */
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer>; // @remote
-  /** Like `deploy`, or with `canaryShare` like `deployCanary`. */
+  /** Like `deploy`. With `canaryShare`, above 0 and at most 1, the release gets only that share of the calls at first. */
   deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer>; // @remote
   /** Sets the instance count, and turns autoscaling off. With 0 all instances stop, and the next call starts one. */
   scale(service: string, replicas: number): Promise<void>; // @remote @idempotent

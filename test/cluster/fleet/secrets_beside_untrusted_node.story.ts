@@ -31,7 +31,7 @@ const secretsAt = (node: ClusterNode) => node.ask<SecretStatus[]>("secrets", "he
 const keepOnAnn = (file: string) => ["deploy", file, "--keep", "1", "--where", "node=ann", ...QUICKLY];
 
 test("secrets that are set at once all wait, also after a first release has failed", async () => {
-  await Promise.all(["A", "B", "MARK"].map((name) => ann.ask("setSecret", "hello", name, "Hunter2")));
+  await Promise.all(["A", "B", "MARK"].map((name) => ann.ask("setSecrets", "hello", [{ name, value: "Hunter2" }])));
   expect(await ann.cell(keepOnAnn("bad.ts")))
     .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to HUNTER2") });
   await ann.ok(keepOnAnn("good.ts"));
@@ -39,7 +39,7 @@ test("secrets that are set at once all wait, also after a first release has fail
 });
 
 test("a failed deploy keeps the secret that was just changed, and its last lines stay on their node", async () => {
-  await ann.ask("setSecret", "hello", "MARK", "Hunter3");
+  await ann.ask("setSecrets", "hello", [{ name: "MARK", value: "Hunter3" }]);
   expect(await ann.cell(["deploy", "bad.ts", ...QUICKLY]))
     .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to HUNTER3") });
   expect(await ann.call<string>("hello", "greet")).toBe("is Hunter3");
@@ -64,7 +64,7 @@ inSoak(
   async () => {
     const keep = ["deploy", "good.ts", "--name", "shop", "--keep", "1"];
     await bob.ok(["down"]);
-    await ann.ask("setSecret", "shop", "MARK", "Hunter4");
+    await ann.ask("setSecrets", "shop", [{ name: "MARK", value: "Hunter4" }]);
     await ann.ok([...keep, "--where", "node=ann"]);
     await ann.ok(["down"]);
     await bob.up();

@@ -137,7 +137,7 @@ test("a deploy that declares the only file disposable may add a node", async () 
 test("a deploy that has missed a changed and a removed secret brings neither back", async () => {
   const source = (word: string) =>
     `export function greet(): string { return "${word} " + process.env.A + process.env.B; }`;
-  for (const name of ["A", "B"]) await home.ask("setSecret", "vault", name, "leaked");
+  for (const name of ["A", "B"]) await home.ask("setSecrets", "vault", [{ name, value: "leaked" }]);
   await home.deploy("vault", source("one"), ["--keep", "every-node", "--replace-after", "1s", "--observe", "100ms"]);
   await other.ok(["down"]);
   await home.cell(["secret", "set", "vault", "A"], { stdin: "new" });

@@ -1,6 +1,6 @@
-/** Secrets, rollbacks and take-overs of services that were deployed by hand on another node. */
+/** Secrets, rollbacks and placements of services that run on another node. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import type { DeployChange } from "../../../lib/service/agent_api/mod.ts";
+import type { DeployChange, Whereabouts } from "../../../lib/service/agent_api/mod.ts";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { untilNodeSpecsKnown } from "./hello_fixture.ts";
 
@@ -20,28 +20,23 @@ afterAll(() => cluster?.[Symbol.asyncDispose]());
 
 const deploy = (name: string, ...args: string[]) => ["deploy", "app.ts", "--name", name, "--observe", "0", ...args];
 
-test("secrets survive a join, and change and roll back with --on", async () => {
+test("secrets survive a join, and change and roll back from another node", async () => {
   cluster.nodes.push(cid = new ClusterNode("cid"));
   await cid.up();
   await cid.ok(["secret", "set", "shop", "A", "--new"], { stdin: "a" });
   await cid.deploy("shop", SOURCE, ["--env", "MODE=one"]);
   await cid.join(await ann.token());
   await untilNodeSpecsKnown(cluster.nodes);
+  await until(async () => await ann.ask("kept", "shop") !== null, "the cluster to adopt shop");
   await ann.ok(deploy("shop", "--on", "cid", "--env", "MODE=two"));
-  for (const args of [["secret", "set", "shop", "B"], ["secret", "ls", "shop"], ["rollback", "shop"]]) {
-    expect(await ann.cell(args, { stdin: "b" })).toMatchObject({
-      exit: 3,
-      stderr: expect.stringContaining("--on cid"),
-    });
-  }
-  await ann.ok(["secret", "set", "shop", "B", "--on", "cid"], { stdin: "b" });
-  await ann.ok(["rollback", "shop", "--on", "cid"]);
+  await ann.ok(["secret", "set", "shop", "B"], { stdin: "b" });
+  await ann.ok(["rollback", "shop"]);
   expect(await cid.call<string>("shop", "seen")).toBe("one,a,b");
   const listed = { readers: ["cid"], exposedTo: [] };
   expect(await ann.json<object>(["secret", "ls", "--on", "cid", "--json"])).toMatchObject([listed, listed]);
 });
 
-test("a take-over from a node that lacks the name takes variables and secrets along", async () => {
+test("a placement from a node that does not run the service takes variables and secrets along", async () => {
   const preview = deploy("shop", "--keep", "3", "--env", "OTHER=1", "--unset-env", "MODE", "--dry-run", "--json");
   const { changes } = await ann.json<{ changes: DeployChange[] }>(preview);
   expect(changes).toContainEqual({ key: "env.MODE", before: "(hidden)", after: null });
@@ -49,24 +44,25 @@ test("a take-over from a node that lacks the name takes variables and secrets al
   for (const node of cluster.nodes) expect(await node.call<string>("shop", "seen")).toBe("one,a,b");
 });
 
-test("several secrets of a kept service change in one release, also if one of them keeps its value", async () => {
+test("several secrets of a service change in one release, also if one of them keeps its value", async () => {
   const set = await ann.ok(["secret", "set", "shop", "--env-file", "-", "--json"], { stdin: "A=a\nB=new\nC=c\n" });
   expect(JSON.parse(set.stdout)).toMatchObject({ release: 2, up: 3 });
   expect(await bob.call<string>("shop", "seen")).toBe("one,a,new");
 });
 
-test("a take-over is refused while the variables differ or their node is off, unless the command gives some", async () => {
-  await ann.ok(deploy("mail", "--on", "bob", "--env", "MODE=bob"));
-  await ann.ok(deploy("mail", "--on", "cid", "--env", "MODE=cid"));
-  const refusal = (text: string) => ({ exit: 1, stderr: expect.stringContaining(text) });
-  expect(await ann.cell(deploy("mail", "--keep", "1"))).toMatchObject(refusal("different variables on bob, cid"));
-  await cid.ok(["down"]);
-  await cluster.untilSeen(ann, "cid", "left");
-  expect(await ann.cell(deploy("mail", "--keep", "1"))).toMatchObject(refusal("cid: it is off"));
-  expect(await bob.call<string>("mail", "seen")).toBe("bob,,");
-  const { stderr } = await ann.ok(deploy("mail", "--keep", "2", "--env", "MODE=given"));
-  expect(stderr).toContain("are not taken over");
-  expect(await bob.call<string>("mail", "seen")).toBe("given,,");
+test("the placement of a role continues the options of its only node, and is refused if it has several", async () => {
+  const role = ["deploy", "gateway", "--observe", "0"];
+  const untilOn = (nodes: string) =>
+    until(async () => (await ann.ask<Whereabouts>("whereabouts", "gateway")).deployedOn.join() === nodes, nodes);
+  for (const node of [bob, cid]) await node.ok([...role, "--http", "127.0.0.1:0"]);
+  await untilOn("bob,cid");
+  const refused = await ann.cell([...role, "--keep", "2"]);
+  expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("still a node's own, on bob and cid") });
+  await cid.ok(["rm", "gateway"]);
+  await untilOn("bob");
+  expect(await ann.json<object>([...role, "--keep", "3", "--json"])).toMatchObject({ up: 3, undone: null });
+  const { stderr } = await ann.ok([...role, "--http", "127.0.0.1:0", "--dry-run"]);
+  expect(stderr).not.toContain("adds --http");
 });
 
 test("on a node that has left, --unset-env removes a sealed variable and names it, and the secrets stay", async () => {

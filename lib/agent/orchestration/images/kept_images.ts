@@ -46,7 +46,7 @@ export class KeptImages {
     );
   }
 
-  /** The kept releases whose image this node should have ready. */
+  /** The cluster's releases whose image this node should have ready. */
   wanted(): ReleaseArtifacts[] {
     const self = this.fleet.view?.self.id;
     return this.#releases().filter(({ service, where }) => this.nodesOf(service, where).some(({ id }) => id === self));

@@ -15,7 +15,6 @@ import {
   packageSchema,
   releaseSettings,
   roleOf,
-  type VariablesAndLines,
 } from "../../../package/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { compareServedSchemas, MOVED_NAMES_ADVICE } from "../../../service/proxy_protocol/mod.ts";
@@ -38,6 +37,7 @@ import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import type { ServiceFiles } from "./service_files.ts";
 import { assertRulesFit } from "../../autoscaler/mod.ts";
+import type { StoredRelease } from "../../../state/mod.ts";
 
 /** Validates a deploy to the cluster with the same checks as a deploy to this node. */
 export class DeployChecks implements DeployPort {
@@ -45,7 +45,7 @@ export class DeployChecks implements DeployPort {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly fleet: Fleet,
-    private readonly artifacts: Pick<FleetArtifacts, "manager" | "takeOver">,
+    private readonly artifacts: Pick<FleetArtifacts, "manager">,
     private readonly files: ServiceFiles,
   ) {
     cluster.answer({
@@ -103,7 +103,7 @@ export class DeployChecks implements DeployPort {
   }
 
   async variablesOf(request: KeepRequest, tried: Release | undefined): Promise<RequestVariables> {
-    if (tried === undefined) return variablesOfRequest(request, await this.#takenVariables(request));
+    if (tried === undefined) return await this.#firstVariables(request);
     const { service } = request;
     const env = await this.artifacts.manager.settings.variablesOf({ ...tried, service }).catch(() => undefined);
     // Without the package, all variables count as given by options, so none is lost.
@@ -111,16 +111,23 @@ export class DeployChecks implements DeployPort {
     return variablesOfRequest(request, { env: env ?? UNREADABLE, lines: manifest?.variables });
   }
 
-  /** The variables of the deployment that a first kept release takes over, from another node or this one. */
-  async #takenVariables({ service, env }: KeepRequest): Promise<VariablesAndLines> {
-    const { settings } = await this.artifacts.takeOver(service, env !== undefined);
-    if (settings !== undefined) return { env: settings.env, lines: settings.manifest?.variables };
-    const active = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
-    if (active === undefined) return { env: {}, lines: undefined };
-    return {
-      env: await this.local.sealed.variablesOf(service, active),
-      lines: comparedManifest(active.package)?.variables,
-    };
+  /** The variables of a first release. It continues this node's own service of that name, if there is one. */
+  async #firstVariables(request: KeepRequest): Promise<RequestVariables> {
+    const { service } = request;
+    const active = this.#activeHere(service);
+    const env = active === undefined ? {} : await this.local.sealed.variablesOf(service, active);
+    const variables = variablesOfRequest(request, {
+      env,
+      lines: active && comparedManifest(active.package)?.variables,
+    });
+    // A release inherits only sealed variables, so those in clear have to be given again.
+    return Object.keys(active?.env ?? {}).length === 0
+      ? variables
+      : { ...variables, env: variables.env ?? active!.env };
+  }
+
+  #activeHere(service: string): StoredRelease | undefined {
+    return this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
   }
 
   async conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]> {
@@ -159,7 +166,7 @@ export class DeployChecks implements DeployPort {
   }
 
   /**
-   * Throws if the new package is incompatible with the kept releases. A schema that no live node has is skipped, since
+   * Throws if the new package is incompatible with the running releases. A schema that no live node has is skipped, since
    * no instance serves it.
    */
   async assertCompatible({ service, package: sha256 }: KeepRequest, kept: readonly Release[]): Promise<void> {
@@ -193,14 +200,8 @@ export class DeployChecks implements DeployPort {
     }
   }
 
-  environmentOf(service: string): Readonly<Record<string, string>> | undefined {
-    const release = this.local.supervisor.deployed.get(service)?.releases.findLast(({ role }) => role === "active");
-    return Object.keys(release?.env ?? {}).length > 0 ? release!.env : undefined;
-  }
-
   sealedOf(service: string): ReturnType<DeployPort["sealedOf"]> {
-    const release = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
-    const { sealed, kept } = release?.marks ?? {};
+    const { sealed, kept } = this.#activeHere(service)?.marks ?? {};
     return sealed === undefined ? undefined : { settings: sealed, isMarked: kept !== undefined };
   }
 

@@ -29,7 +29,6 @@ import type {
   SecretChange,
 } from "../../../fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
-import type { TakenSettings } from "../secrets/takeover_settings.ts";
 import { appHadSecrets, opensEarlierSecrets } from "./earlier_secrets.ts";
 import { exposureOf, exposureOfOthers, otherKeyUses } from "./reused_key.ts";
 import { backsUpSecrets } from "./worker_variables.ts";
@@ -55,11 +54,6 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   packagesOf(service: string): string[];
   /** The releases of all services that the cluster remembers. */
   releases(): ReleaseArtifacts[];
-  /**
-   * Fetches a service's variables and secrets from the other nodes on which it is deployed. See
-   * `TakeoverSettings.fetch`.
-   */
-  takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
   /** See `LocalServices.makeRoom`. */
   makeRoom(base?: string, isShort?: boolean): Promise<void>;
   onPackageStored(): void;
@@ -96,11 +90,6 @@ export class FleetArtifacts implements ArtifactsPort {
   readersOf(service: string): readonly Reader[] {
     const release = this.options.current(service);
     return release === undefined ? [] : this.#readersOf(release);
-  }
-
-  /** See `FleetArtifactsOptions.takeOver`. */
-  takeOver(service: string, hasVariables: boolean): Promise<TakenSettings> {
-    return this.options.takeOver(service, hasVariables);
   }
 
   /**
@@ -145,12 +134,7 @@ export class FleetArtifacts implements ArtifactsPort {
     release: ReleaseArtifacts,
     { env, current }: Parameters<ArtifactsPort["prepare"]>[1],
   ): Promise<PreparedSettings> {
-    if (current === undefined) {
-      const taken = await this.options.takeOver(release.service, env !== undefined);
-      const first = { env: env ?? taken.settings?.env, takenOver: taken.settings?.secrets };
-      const { settings, warnings } = await this.change(release, { ...first, before: undefined, inheritFrom: release });
-      return { settings, warnings: [...taken.warnings, ...warnings] };
-    }
+    if (current === undefined) return await this.change(release, { env, before: undefined, inheritFrom: release });
     const envOf = release.settings === current.settings ? undefined : release;
     return await this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
   }

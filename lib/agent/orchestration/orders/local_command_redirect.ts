@@ -1,14 +1,14 @@
-import {
-  type AgentApi,
-  type CatalogInstance,
-  type DeployAnswer,
-  type DeployRequest,
-  type FleetApi,
-  type KeepRequest,
-  type KeptService,
-  type NodeChange,
-  type Progress,
-  type ScaledDeployRequest,
+import type {
+  AgentApi,
+  CatalogInstance,
+  DeployAnswer,
+  DeployRequest,
+  FleetApi,
+  KeepRequest,
+  KeptService,
+  NodeChange,
+  Progress,
+  ScaledDeployRequest,
 } from "../../../service/agent_api/mod.ts";
 import { CellError, notStartedError, toCellError } from "../../../base/mod.ts";
 import { serviceAway } from "../../../rpc/routing/mod.ts";
@@ -25,7 +25,7 @@ import { stoppedError } from "../../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 import { assertStageReaches } from "../../../service/mod.ts";
 
-const ROUTED = ["deploy", "deployCanary", "scale", "stop", "restart", "remove", "follow", "activate"] as const;
+const ROUTED = ["deploy", "scale", "stop", "restart", "remove", "follow", "activate"] as const;
 type Routed = Pick<AgentApi, typeof ROUTED[number]>;
 
 /** The dependencies of `LocalCommandRedirect`: the handlers for this node and for the cluster. */
@@ -50,30 +50,31 @@ export interface LocalCommandRedirectOptions {
  * has. The cluster would revert a local change at once, so even old scripts must act on the
  * cluster.
  */
-export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled">, Pick<FleetApi, "changeOn"> {
+export class LocalCommandRedirect
+  implements Routed, Pick<AgentApi, "deployCanary" | "deployScaled">, Pick<FleetApi, "changeOn"> {
   /** The RPC methods for which this class replaces the single-node handlers of `options.node`. */
   readonly overrides = ROUTED;
 
   constructor(private readonly options: LocalCommandRedirectOptions) {}
 
-  async deploy(request: DeployRequest): Promise<DeployAnswer> {
-    const { node, fleet, onOwnService } = this.options;
-    if (!await this.#isKept(request.service)) {
-      return await node.deploy(request).finally(() => {
-        fleet.requestReconcile(request.service);
-        onOwnService();
-      });
+  async deploy(request: KeepRequest): Promise<DeployAnswer> {
+    const { node, fleet, editor, onOwnService } = this.options;
+    if (await this.#isKept(request.service)) {
+      const { service, release, action, species } = await editor.keep(request);
+      return { service, release, action, species };
     }
-    return await this.#keep(request);
+    return await node.deploy(request).finally(() => {
+      fleet.requestReconcile(request.service);
+      onOwnService();
+    });
   }
 
-  async deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
-    if (!await this.#isKept(request.service)) return await this.options.node.deployCanary(request, share);
-    return await this.#keep({ ...request, canary: share });
+  deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
+    return this.deployScaled(request, share);
   }
 
-  deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer> {
-    return canaryShare === undefined ? this.deploy(request) : this.deployCanary(request, canaryShare);
+  deployScaled(request: ScaledDeployRequest, canary?: number): Promise<DeployAnswer> {
+    return this.deploy({ ...request, ...canary !== undefined && { canary } });
   }
 
   async scale(service: string, replicas: number): Promise<void> {
@@ -167,11 +168,6 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   /** Makes the caller retry if the other nodes only seem to be gone, because a restart has turned the network off. */
   #assertSeesOthers(service: string): void {
     this.options.others.assertRunning(`looking for ${service}`);
-  }
-
-  async #keep(request: KeepRequest): Promise<DeployAnswer> {
-    const { again: _, id: _id, warnings: _logged, ...answer } = await this.options.editor.keep(request);
-    return answer;
   }
 
   /**

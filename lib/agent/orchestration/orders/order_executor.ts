@@ -182,9 +182,7 @@ export class OrderExecutor implements SupervisorPort {
     this.#report(`${service}: the end of its take-over`, Promise.try(end), () => {});
   }
 
-  /**
-   * Converts all cluster-managed (kept) services on this node into single-node deployments. Throws like `StateStore`.
-   */
+  /** Makes the cluster's services on this node its own. Throws like `StateStore`. */
   disown(): void {
     const { local: { store, supervisor }, heldBack } = this.options;
     for (const { name, releases, earlier } of store.services()) {
@@ -514,7 +512,7 @@ function inheritedSwap({ releases, swap }: StoredService, { release }: Order): S
   return goesBack ? swapBefore ?? swap : swap;
 }
 
-/** Converts an order into local settings. They have no scaling rules, because the cluster scales a kept service. */
+/** Converts an order into local settings. They have no scaling rules, because the cluster scales its services. */
 function settingsOf({ replicas, minReplicas, maxReplicas, idleMs, isStopped }: Order): Omit<StoredSettings, "swap"> {
   return {
     replicas,

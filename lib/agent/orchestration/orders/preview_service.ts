@@ -26,22 +26,18 @@ import type { ReleaseCode } from "../../../state/mod.ts";
 import type { SecretsParts } from "../secrets/secrets_service.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
 import { deployedByHand } from "./takeover.ts";
-import type { TakeoverSettings } from "../secrets/takeover_settings.ts";
-
-/** The parts of the agent that `PreviewService` uses. */
-export interface PreviewParts extends SecretsParts {
-  readonly takeover: TakeoverSettings;
-}
 
 /** A service before a deploy, with the names of its secrets. */
 type Current = ServiceDescription & { readonly secrets: readonly string[] };
+
+type RolledRelease = Pick<ReleaseCode, "package" | "env" | "marks">;
 
 /** Answers the methods of `PreviewApi` that concern deploys from files, to this node or to the cluster. */
 export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   constructor(
     private readonly local: LocalServices,
     private readonly node: Pick<AgentService, "preview">,
-    private readonly parts: PreviewParts,
+    private readonly parts: SecretsParts,
   ) {}
 
   async previewDeploy(request: ScaledDeployRequest, canary?: number): Promise<DeployPreview> {
@@ -57,7 +53,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     const here = this.#deployedHere(service);
     // Take `predatesSandbox` from this node's copy of the service, since the cluster's records do not have it.
     const marks = { predatesSandbox: here?.marks.predatesSandbox };
-    const before: Current | undefined = current === undefined || size === undefined ? await this.#takenOver(request) : {
+    const before: Current | undefined = current === undefined || size === undefined ? await this.#takenOver(service) : {
       ...describeSize(size),
       package: current.package,
       marks,
@@ -93,17 +89,19 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
 
   async previewRollback(service: string, to?: number): Promise<DeployPreview> {
     const { sealed } = this.local;
-    const stored = await deployedByHand(this.local, this.parts.fleet, service);
-    if (stored === undefined) return await this.#previewKeptRollback(service, to);
-    const { earlier, warnings } = await protectedRelease(stored, earlierRelease(stored, to));
-    const current = previousOf(stored.releases, earlier)!;
-    const describe = async (release: ReleaseCode): Promise<ServiceDescription> => ({
-      ...release,
-      env: await sealed.variablesOf(service, release),
-      settings: {},
-    });
+    const { current, earlier, warnings } = await this.#rollbackOf(service, to);
+    const describe = async (release: RolledRelease): Promise<ServiceDescription> => (
+      { ...release, env: await sealed.variablesOf(service, release), settings: {} }
+    );
     const secrets = await sealed.secretNames(service, current.marks.sealed);
-    return await rollbackPreview(service, await describe(current), await describe(earlier), secrets, warnings);
+    const changed = previewOf(service, await describe(current), await describe(earlier), { secrets });
+    const preview = { ...changed, warnings: [...warnings, ...changed.warnings ?? []] };
+    // The preview shows the settings of an unreadable package as unknown.
+    if (comparedManifest(current.package) === undefined) return preview;
+    const schema = await packageSchema(earlier.package);
+    const paths = compareServedSchemas(await packageSchema(current.package), schema)
+      .filter(({ compatible }) => !compatible).map(({ path }) => path);
+    return paths.length === 0 ? preview : { ...preview, breaks: { species: schema.species, paths } };
   }
 
   async guards(service: string): Promise<ServiceGuards | null> {
@@ -120,36 +118,33 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     return Promise.resolve([...(release && this.local.supervisor.sandboxes?.choose(release))?.warnings ?? []]);
   }
 
-  async #previewKeptRollback(service: string, to: number | undefined): Promise<DeployPreview> {
+  /** Returns the release that a rollback replaces, and the one that it brings back with the present protections. */
+  async #rollbackOf(
+    service: string,
+    to: number | undefined,
+  ): Promise<{ current: RolledRelease; earlier: RolledRelease; warnings: readonly string[] }> {
+    const { fleet, editor } = this.parts;
+    const stored = await deployedByHand(this.local, fleet, service);
+    if (stored !== undefined) {
+      const { earlier, warnings } = await protectedRelease(stored, earlierRelease(stored, to));
+      return { current: previousOf(stored.releases, earlier)!, earlier, warnings };
+    }
     const current = await this.#keptRelease(service);
-    const changes = this.parts.fleet.view?.services;
+    const changes = fleet.view?.services;
     if (current === undefined || changes === undefined) {
       throw new CellError("NOT_FOUND", `rolling ${service} back: it has no release here or in the cluster`);
     }
-    const found = changes.earlier(service, to);
-    const { earlier: { package: sha256 }, warnings } = await this.parts.editor.protectedRelease(
-      changes,
-      service,
-      found,
-    );
-    const earlier = { ...current, package: sha256, settings: found.settings };
-    const describe = async (release: ReleaseArtifacts): Promise<ServiceDescription> => ({
-      package: release.package,
-      marks: {},
-      env: await this.#variablesOf(release),
-      settings: {},
+    const { earlier, warnings } = await editor.protectedRelease(changes, service, changes.earlier(service, to));
+    const codeOf = (one: Pick<ReleaseArtifacts, "package" | "settings">): RolledRelease => ({
+      package: one.package,
+      env: {},
+      marks: { sealed: one.settings },
     });
-    const secrets = await this.local.sealed.secretNames(service, current.settings);
-    return await rollbackPreview(service, await describe(current), await describe(earlier), secrets, warnings);
+    return { current: codeOf(current), earlier: codeOf(earlier), warnings };
   }
 
-  /**
-   * Describes the node's own service that a service's first cluster-wide release would replace. That deployment
-   * may be on this node or on another.
-   */
-  async #takenOver({ service, env }: KeepRequest): Promise<Current | undefined> {
-    const { settings: other } = await this.parts.takeover.fetch(service, env !== undefined);
-    if (other !== undefined) return { ...other, secrets: Object.keys(other.secrets), settings: {} };
+  /** Describes this node's own service, which the first release in the cluster replaces. */
+  async #takenOver(service: string): Promise<Current | undefined> {
     const active = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
     return active && {
       ...this.#deployedHere(service)!,
@@ -174,23 +169,6 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   async #variablesOf(release: ReleaseArtifacts): Promise<Variables> {
     return await this.parts.artifacts.manager.settings.variablesOf(release).catch(() => undefined) ?? UNREADABLE;
   }
-}
-
-async function rollbackPreview(
-  service: string,
-  current: ServiceDescription,
-  earlier: ServiceDescription,
-  secrets: readonly string[],
-  warnings: readonly string[],
-): Promise<DeployPreview> {
-  const preview = previewOf(service, current, earlier, { secrets });
-  const compared = { ...preview, warnings: [...warnings, ...preview.warnings ?? []] };
-  // The preview shows the settings of an unreadable package as unknown.
-  if (comparedManifest(current.package) === undefined) return compared;
-  const schema = await packageSchema(earlier.package);
-  const paths = compareServedSchemas(await packageSchema(current.package), schema)
-    .filter(({ compatible }) => !compatible).map(({ path }) => path);
-  return paths.length === 0 ? compared : { ...compared, breaks: { species: schema.species, paths } };
 }
 
 function describeSize(size: Sizing): Pick<ServiceDescription, "settings" | "cluster"> {

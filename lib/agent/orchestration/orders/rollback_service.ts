@@ -1,20 +1,15 @@
 import type { FleetApi, KeepAnswer, KeptRelease } from "../../../service/agent_api/mod.ts";
 import { CellError } from "../../../base/mod.ts";
-import type { Fleet } from "../../../fleet/mod.ts";
+import type { DesiredStateEditor, Fleet } from "../../../fleet/mod.ts";
 import { historyOf, type LocalServices, rollBack } from "../../services/mod.ts";
 import { deployedByHand } from "./takeover.ts";
 
-/**
- * Handles `releases`, `rollback` and `undoRelease` for a node's own services, and forwards other rollbacks to the
- * cluster.
- */
+/** Answers the methods for rollbacks, of the cluster's services and of a node's own. */
 export class RollbackService implements Pick<FleetApi, "releases" | "rollback" | "undoRelease"> {
-  readonly overrides = ["rollback", "undoRelease"];
-
   constructor(
     private readonly local: LocalServices,
     private readonly fleet: Fleet,
-    private readonly cluster: Pick<FleetApi, "rollback" | "undoRelease">,
+    private readonly editor: DesiredStateEditor,
   ) {}
 
   async releases(service: string): Promise<KeptRelease[]> {
@@ -31,7 +26,7 @@ export class RollbackService implements Pick<FleetApi, "releases" | "rollback" |
 
   async rollback(service: string, to?: number): Promise<KeepAnswer> {
     const isByHand = await deployedByHand(this.local, this.fleet, service) !== undefined;
-    return await (isByHand ? rollBack(this.local, service, to) : this.cluster.rollback(service, to));
+    return await (isByHand ? rollBack(this.local, service, to) : this.editor.rollback(service, to));
   }
 
   async undoRelease(service: string, sha256: string): Promise<KeepAnswer> {
@@ -40,6 +35,8 @@ export class RollbackService implements Pick<FleetApi, "releases" | "rollback" |
     if (newest?.package !== sha256) {
       throw new CellError("ABORTED", `undoing the deploy of ${service}: another release has taken its place`);
     }
-    return await (stored ? rollBack(this.local, service, undefined, true) : this.cluster.undoRelease(service, sha256));
+    return await (stored
+      ? rollBack(this.local, service, undefined, true)
+      : this.editor.rollback(service, undefined, { isExact: true }));
   }
 }

@@ -23,11 +23,6 @@ export interface SecretsParts {
 export class SecretsService implements SecretsApi {
   constructor(private readonly local: LocalServices, private readonly parts: SecretsParts) {}
 
-  async setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null> {
-    assertUserServiceName(service);
-    return await this.#amend(service, [{ name, value: value ?? undefined }]);
-  }
-
   async setSecrets(service: string, settings: SecretSetting[]): Promise<KeepAnswer | null> {
     assertUserServiceName(service);
     const { local, parts: { fleet, artifacts } } = this;
