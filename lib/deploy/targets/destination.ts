@@ -1,8 +1,15 @@
 import { orElse } from "../../base/mod.ts";
-import { type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
-import type { KeptService } from "../../service/agent_api/mod.ts";
+import { dataSettings, type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
+import type { KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, assertMayName, connectToAgent, nodesOf } from "../../service/agent_client/mod.ts";
-import { type DeployOptions, type Release, report, type Reporter, type Target } from "../model/mod.ts";
+import {
+  type DeployOptions,
+  type DeploySource,
+  type Release,
+  report,
+  type Reporter,
+  type Target,
+} from "../model/mod.ts";
 import { hasPlacement } from "./placement_options.ts";
 import { roleTarget } from "./role_target.ts";
 import { findService } from "../rollout/mod.ts";
@@ -31,11 +38,14 @@ export async function connectToDestination(
   const isPlaced = hasPlacement(release, config, options);
   const agent = await connectToAgent({ node: on });
   try {
-    const kept = isPlaced || name === undefined ? null : await agent.kept(name);
+    const kept = name === undefined ? null : await agent.kept(name);
     assertMayName(kept, on);
     const { source } = release;
     if (isPlaced || name === undefined || (kept !== null && !kept.isPinned)) {
-      const owner = isPlaced && typeof source !== "string" ? await onlyOtherOwner(agent, name!) : undefined;
+      // A deploy with `[cell.data]` may found the store, which needs the agent of this home.
+      const owner = name === undefined || dataSettings(config)
+        ? undefined
+        : await ownerOfSettings(agent, source, name, kept);
       return await movedTo(owner, { agent, on, target: { kind: "cluster" } });
     }
     if (typeof source !== "string") {
@@ -57,10 +67,7 @@ export async function connectToDestination(
   }
 }
 
-/**
- * Returns the nodes of a service without placement, and the agent of one that has the service already. Only such a node
- * can read the variables that the release carries over.
- */
+/** Returns the nodes of a service without placement, and the agent of one that has the service already. */
 async function pinnedDestination(
   agent: AgentClient,
   kept: KeptService | null,
@@ -71,15 +78,26 @@ async function pinnedDestination(
   const named = on !== undefined || before.length === 0 ? self.id : undefined;
   const nodes = [...new Set([...before.map(({ nodeId }) => nodeId), ...named === undefined ? [] : [named]])];
   const target = { kind: "cluster", pinned: { nodes, named } } as const;
-  const other = before.find(({ state }) => state !== "missing");
-  const isHere = before.some(({ nodeId }) => nodeId === self.id);
-  return await movedTo(isHere ? undefined : other, { agent, on, target });
+  return await movedTo(readerAmong(before, self.id), { agent, on, target });
 }
 
-/** Returns the one other node that has a role as its own, unless this one has it too. A placement continues its options. */
-async function onlyOtherOwner(agent: AgentClient, role: string): Promise<NamedNode | undefined> {
-  const [node, second] = await findService(agent, role) === null ? (await agent.whereabouts(role)).deployedOn : [];
+/** Returns the other node whose variables and secrets a service's first release with placement continues, if any. */
+async function ownerOfSettings(
+  agent: AgentClient,
+  source: DeploySource,
+  name: string,
+  kept: KeptService | null,
+): Promise<NamedNode | undefined> {
+  if (kept !== null) return kept.isPinned && readerAmong(nodesOf(kept), (await agent.cluster()).nodeId);
+  if (typeof source === "string" || await findService(agent, name) !== null) return undefined;
+  // The options of a role may differ between its nodes, so the user has to choose among several.
+  const [node, second] = (await agent.whereabouts(name)).deployedOn;
   return node === undefined || second !== undefined ? undefined : { node };
+}
+
+/** Only a pinned service's nodes can read its variables. Returns one that answers, unless `selfId` is among them. */
+function readerAmong(nodes: readonly KeptHolder[], selfId: string): NamedNode | undefined {
+  return nodes.some(({ nodeId }) => nodeId === selfId) ? undefined : nodes.find(({ state }) => state !== "missing");
 }
 
 /** Exchanges the agent of a destination for that of `other`, if there is one. */

@@ -46,7 +46,7 @@ test("a placement from a node that does not run the service takes variables and 
 
 test("several secrets of a service change in one release, also if one of them keeps its value", async () => {
   const set = await ann.ok(["secret", "set", "shop", "--env-file", "-", "--json"], { stdin: "A=a\nB=new\nC=c\n" });
-  expect(JSON.parse(set.stdout)).toMatchObject({ release: 2, up: 3 });
+  expect(JSON.parse(set.stdout)).toMatchObject({ release: 6, up: 3 });
   expect(await bob.call<string>("shop", "seen")).toBe("one,a,new");
 });
 
