@@ -109,7 +109,10 @@ async function remove(
 ): Promise<void> {
   await using target = await connectToServiceAgent(service, on);
   const { agent, kept, only } = target;
-  if (only !== undefined && species === undefined) return await removeFromNode(printingContext(agent), service, only);
+  if (only !== undefined && species !== undefined) {
+    throw new UsageError(`all nodes of ${service} run the same species, so --species takes no --on`);
+  }
+  if (only !== undefined) return await removeFromNode(printingContext(agent), service, only);
   if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
   const isKept = kept !== null;
   if (species === undefined && isKept) await confirmKeyRemoval(agent, service, yes);

@@ -5,6 +5,7 @@ import {
   isMachineTerm,
   isPin,
   KeyedMutex,
+  nameList,
   notStartedError,
   type PinnedNode,
   withPinnedNodes,
@@ -23,6 +24,7 @@ import {
   OBSERVE_MS_DEFAULT,
   pinnedShares,
   pinnedTo,
+  type Plan,
   type Release,
   REPLICAS_MAX,
   reportsOf,
@@ -91,6 +93,7 @@ export class DesiredStateEditor {
     const check = await deploys.ruleCheck(service, sha256);
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
+      await this.#removeIfLost(session, service);
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       const tried = changes.tried(service, sha256);
@@ -210,6 +213,15 @@ export class DesiredStateEditor {
     });
   }
 
+  /** Removes a pinned service whose nodes have all left, because its code and its secrets have left with them. */
+  async #removeIfLost(session: FleetSession, service: string): Promise<void> {
+    const plan = session.changes.current(service);
+    const isLost = plan?.releases.length && isPinned(plan.size) && plan.candidates.length === 0;
+    // This node may only have a new id, which `repin` is about to record.
+    if (!isLost || this.options.deploys.sealedOf(service) !== undefined) return;
+    await session.commit(service, session.changes.remove(service));
+  }
+
   /** Republishes the earlier release `first` under a new release number. The releases in `beside` run alongside it. */
   async #repeat(
     session: FleetSession,
@@ -285,6 +297,7 @@ export class DesiredStateEditor {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     return this.#serialized(service, async (session) => {
       const { changes, core, secrets } = session;
+      await this.#removeIfLost(session, service);
       secrets.assertNoCanary(service);
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(this.options.fleet, this.options.artifacts, service, untilMs);
@@ -346,7 +359,8 @@ export class DesiredStateEditor {
     assertReplicas(service, count, 0);
     return this.resize(service, (before) => {
       if (before.keep !== "exactly-one") {
-        return withinBounds(service, { ...withFixedNumber(before, count), ...started(before) }, true);
+        const running = started(before, this.options.fleet.session?.core);
+        return withinBounds(service, { ...withFixedNumber(before, count), ...running }, true);
       }
       if (count === 1) return { isStopped: false };
       const other = before.hasCopies
@@ -363,7 +377,7 @@ export class DesiredStateEditor {
     return this.#serialized(service, async (session) => {
       const { changes, core } = session;
       const nodes = pinnedShares(changes.require(service).size, core).map((one) => one.node);
-      if (!nodes.includes(node)) throw notStartedError("NOT_FOUND", `changing ${service}: it is not pinned to ${node}`);
+      if (!nodes.includes(node)) throw notStartedError("NOT_FOUND", `changing ${service}: that node does not run it`);
       if (change === "remove" && nodes.length === 1) {
         throw notStartedError(
           "FAILED_PRECONDITION",
@@ -548,6 +562,7 @@ export class DesiredStateEditor {
       assertMayOverlap(`deploying a canary of ${service}`, before!.size, sizing);
       assertCanary(service, species, proved, before!.size, sizing);
     }
+    if (deployed && isPinned(deployed) && !isPinned(sizing)) assertNotOwnAnywhere(before!);
     changes.assertPlaceable(service, sizing);
     changes.assertOnePerNode(service, sizing);
     changes.assertOneSetOfFiles(service, sizing);
@@ -621,4 +636,14 @@ function answerOf(
   warnings: readonly string[],
 ): KeepAnswer {
   return { service, release: number, id, species, action, again: again === 0 ? null : again, warnings: [...warnings] };
+}
+
+/** Throws if a node has another service of this name as its own, which a placement would replace. */
+function assertNotOwnAnywhere({ service, reports }: Plan): void {
+  const names = [...reports.values()].filter(({ status }) => status.isByHand).map(({ node }) => node.name).sort();
+  if (names.length === 0) return;
+  const why = `it would replace another ${service} on ${
+    nameList(names)
+  }. Remove that one: cell rm ${service} --on NODE`;
+  throw notStartedError("ALREADY_EXISTS", `giving ${service} a placement: ${why}`);
 }

@@ -14,6 +14,7 @@ import type { NodeSettings } from "../host/home/mod.ts";
 import {
   absenceOf,
   type DesiredState,
+  isPinnedTo,
   LISTEN_MS_MAX,
   type MemberNode,
   NOTE_BYTES_MAX,
@@ -42,7 +43,7 @@ export interface FleetOptions {
   readonly path: string;
   readonly cluster: Cluster;
   readonly settings: NodeSettings;
-  readonly host: SupervisorPort & { heldBack(): string[]; disown(): void };
+  readonly host: SupervisorPort & { heldBack(): string[]; disown(): void; storeAsOwn(state: DesiredState): void };
   readonly artifacts: ArtifactsPort;
   readonly leases: LeasePort;
   /** This node's X25519 public key. */
@@ -307,7 +308,7 @@ export class FleetDriver {
   }
 
   async #refit(): Promise<void> {
-    const { cluster } = this.options;
+    const { cluster, host } = this.options;
     const { network, condition: { state } } = cluster;
     const isWanted = !this.ended.aborted && state !== "left" && state !== "removed" &&
       (state !== "off" || this.#isUsed);
@@ -321,6 +322,13 @@ export class FleetDriver {
       return;
     }
     const before = this.#session;
+    const pinned = (before?.core.names() ?? []).flatMap((service) => this.desiredState(service) ?? [])
+      .filter(({ size }) => isPinnedTo(size, before!.core.self.id));
+    const storeAsOwn = (): void => pinned.forEach((state) => host.storeAsOwn(state));
+    const onDropped = (): void => {
+      storeAsOwn();
+      host.disown();
+    };
     this.#session = undefined;
     this.#changed = undefined;
     this.#tellDesiredState();
@@ -330,12 +338,15 @@ export class FleetDriver {
       // Read the transport again: the network may have changed during the wait. Such a change also triggers another
       // pass.
       const link = cluster.network?.fleet;
-      this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
+      this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link, onDropped });
       this.#isUsed = true;
       this.#isRetained = false;
       this.#failure = undefined;
       this.#tellSites();
-    } else if (!this.ended.aborted) this.#resumeAll();
+    } else if (!this.ended.aborted) {
+      storeAsOwn();
+      this.#resumeAll();
+    }
     this.stepped.notify();
   }
 
@@ -356,7 +367,7 @@ export class FleetDriver {
     this.stepped.notify();
   }
 
-  #sessionOptions(): Omit<SessionOptions, "identity" | "link"> {
+  #sessionOptions(): Omit<SessionOptions, "identity" | "link" | "onDropped"> {
     const { path, cluster, settings, host, leases, isPublic, isUpgrading, log } = this.options;
     return {
       path,
@@ -380,7 +391,6 @@ export class FleetDriver {
           this.#changed?.add(serviceOf(record));
         }
       },
-      onDropped: () => host.disown(),
       onTick: () => this.#onTick(),
       log,
     };

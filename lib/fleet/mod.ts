@@ -76,6 +76,7 @@ export {
   type CodeRecord,
   type CopyHint,
   deployedSettings,
+  type DesiredState,
   type Ending,
   type ExtensionType,
   isPinned,

@@ -52,7 +52,8 @@ export function pinnedSizingOf(
     throw invalid(service, "the cluster chooses its nodes, so the deploy cannot name one");
   }
   const running = before === undefined ? DEFAULT_SIZING : changedSizing(before, started(before));
-  if (node === undefined) return { where: running.where, keep: replicas ?? running.keep };
+  if (node === undefined && replicas !== undefined) return { where: started(running, context).where, keep: replicas };
+  if (node === undefined) return { where: running.where, keep: running.keep };
   return changedOn(running, context, node, replicas === undefined ? {} : { replicas });
 }
 

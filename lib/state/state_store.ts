@@ -20,6 +20,7 @@ import type {
   NewRelease,
   ReleaseCode,
   ReleaseMarks,
+  RememberedRelease,
   StoredRelease,
   StoredService,
   StoredSettings,
@@ -162,6 +163,11 @@ export class StateStore implements Disposable {
       `changing ${name}`,
       () => this.#change(name, ({ earlier }) => ({ earlier: { ...earlier, beforeTakeover } })),
     );
+  }
+
+  /** Replaces the releases that a rollback can restore. */
+  setReplaced(name: string, replaced: readonly RememberedRelease[]): void {
+    this.#write(`changing ${name}`, () => this.#change(name, ({ earlier }) => ({ earlier: { ...earlier, replaced } })));
   }
 
   /** Deletes the node's own service and the rollback history from before the cluster took a service over. */

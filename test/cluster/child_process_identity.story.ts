@@ -24,8 +24,8 @@ class Daemon {
 
   constructor(private readonly node: ClusterNode, name: string) {
     // Every level of the sandbox lets a service write into its own folder.
-    this.#answer = join(node.home, "data/clerk", `${name}.answer`);
-    this.#signal = join(node.home, "data/clerk", `${name}.signal`);
+    this.#answer = join(node.home, "data", clerkOf(node), `${name}.answer`);
+    this.#signal = join(node.home, "data", clerkOf(node), `${name}.signal`);
   }
 
   async start(): Promise<void> {
@@ -33,7 +33,7 @@ class Daemon {
     const lines = `while [ ! -e ${this.#signal} ]; do sleep 0.05; done
       ${BINARY} call vault open > ${this.#answer}.new 2>&1; mv ${this.#answer}.new ${this.#answer}`;
     const daemon = `setsid env -i PATH="$PATH" CELL_HOME=${home} sh -c '${lines}' </dev/null >/dev/null 2>&1 &`;
-    expect(await this.node.call<string>("clerk", "run", daemon)).toBe("");
+    expect(await this.node.call<string>(clerkOf(this.node), "run", daemon)).toBe("");
   }
 
   /** What vault answers when the daemon calls it. */
@@ -47,27 +47,31 @@ class Daemon {
 const AS_IT_IS = `${BINARY} call vault open`;
 const WITHOUT_ENVIRONMENT = `env -i CELL_HOME="$CELL_HOME" ${AS_IT_IS}`;
 
+function clerkOf({ name }: ClusterNode): string {
+  return `clerk-of-${name}`;
+}
+
 test.skipIf(process.platform !== "linux")(
   "whatever a service starts counts as the service, on its node and on others, and a person's command does not",
   async () => {
     await using cluster = await TestCluster.start(2);
     const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
-    one.write("vault/cell.toml", '[cell.access]\nallow = ["clerk"]\n');
+    one.write("vault/cell.toml", `[cell.access]\nallow = ["${clerkOf(one)}", "${clerkOf(two)}"]\n`);
     await one.ok(["deploy", one.write("vault/vault.ts", VAULT)]);
     // Only without a sandbox does a daemon outlive its service.
     two.write("cell.toml", '[cell.capsid]\nsandbox = "off"\n');
-    for (const node of [one, two]) await node.deploy("clerk", CLERK, ["--on", node.name]);
+    for (const node of [one, two]) await node.deploy(clerkOf(node), CLERK);
     await Promise.all([one, two].map(async (node) => {
       for (const lines of [AS_IT_IS, WITHOUT_ENVIRONMENT]) {
-        expect(await node.call<string>("clerk", "run", lines)).toBe('"clerk"\n');
+        expect(await node.call<string>(clerkOf(node), "run", lines)).toBe(`"${clerkOf(node)}"\n`);
       }
       const first = new Daemon(node, "first");
       const second = new Daemon(node, "second");
       await first.start();
       await second.start();
-      expect(await first.call()).toBe('"clerk"\n');
-      await node.ok(["stop", "clerk", "--on", node.name]);
-      if (node === two) expect(await second.call()).toBe('"clerk"\n');
+      expect(await first.call()).toBe(`"${clerkOf(node)}"\n`);
+      await node.ok(["stop", clerkOf(node)]);
+      if (node === two) expect(await second.call()).toBe(`"${clerkOf(node)}"\n`);
       expect((await node.cell(["call", "vault", "open"])).stderr).toContain("commands at a shell and scripts (cell)");
     }));
   },

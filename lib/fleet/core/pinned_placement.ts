@@ -67,9 +67,17 @@ export function pinnedTo(
   };
 }
 
-/** Returns the settings that start a service on all its nodes. */
-export function started({ where, pinned }: Sizing): Pick<Sizing, "where" | "isStopped"> {
-  return { where: withPinnedNodes(where, pinned.map((one) => ({ ...one, isStopped: false }))), isStopped: false };
+/**
+ * Returns the settings that start a service on all its nodes. With `context`, it drops those that have left, whose
+ * instances would still count towards a new number.
+ */
+export function started(
+  { where, pinned }: Sizing,
+  context?: Pick<PlanContext, "membership">,
+): Pick<Sizing, "where" | "isStopped"> {
+  const members = pinned.filter(({ node }) => context?.membership.has(node));
+  const nodes = members.length > 0 ? members : pinned;
+  return { where: withPinnedNodes(where, nodes.map((one) => ({ ...one, isStopped: false }))), isStopped: false };
 }
 
 /**

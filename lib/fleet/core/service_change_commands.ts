@@ -455,7 +455,7 @@ export class ServiceChanges {
       const reason = unfitness(node, sizing.where, [self]);
       return reason === undefined ? [] : [{ node: node.name, reason }];
     });
-    if (unfit.length > 0) throw unfitError(`deploying ${service}: not each of its nodes fits`, unfit);
+    if (unfit.length > 0) throw unfitError(`deploying ${service}: some of its nodes cannot run it`, unfit);
   }
 
   /** Throws if a pinned service would get a node with an empty folder, while its data is on another one. */

@@ -53,7 +53,13 @@ export function movedSizing(
   } else if (!leavesData && (plan.dataNode === source || plan.reports.get(from)?.status.hasData)) {
     refuse(`${dataText(service, source!, files.get(from))}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
   }
-  if (isPinned(plan.size)) return movedPins(plan, from, to, context);
+  if (isPinned(plan.size)) {
+    if (plan.live.length === 0) {
+      refuse(`its code and its secrets are only on ${source!.name}, which is ${NOT_REACHABLE}`);
+    }
+    if (plan.reports.get(to)?.status.isByHand) refuse(`${target!.name} has another service of this name`);
+    return movedPins(plan, from, to, context);
+  }
   const movesId = newId();
   const sharesWith = (moves: SizeRecord["moves"]) =>
     planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;

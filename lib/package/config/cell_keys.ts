@@ -112,7 +112,7 @@ const BACKUP_PLACE = text(
   '"s3://BUCKET/PREFIX" with letters, digits and ._-/ only, or the absolute path of a folder',
   (place) => /^(?:s3:\/\/\w[\w./-]*|\/.+)$/.test(place) && !/\/\.\.?(?:\/|$)/.test(place),
 );
-const PATTERNS = listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64);
+const PATTERNS = listOf(text('a list of patterns such as ["tmp/", "logs/"]'), 64);
 const trimmed = fromText((text) => text.trim());
 
 /**
@@ -228,7 +228,7 @@ export const CELL_KEYS = {
     }),
     disposable: cellKey("cell.disposable", "0.5.0", PATTERNS, {
       default: [],
-      example: '["tmp/", "*.log"]',
+      example: '["tmp/", "logs/"]',
       insteadOfUpgrade: "remove `disposable` from cell.toml",
       doc:
         "Files in the service's folder that may be lost, written as in `.gitignore`. They are no [data](../cluster/placement.md#files): they tie the service to no node, and are neither copied nor backed up.",

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { KeptService, SecretStatus } from "../../../lib/service/agent_api/mod.ts";
-import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import type { KeptService, ScalingReport, SecretStatus } from "../../../lib/service/agent_api/mod.ts";
+import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 setDefaultTimeout(120_000);
@@ -84,4 +84,43 @@ test("a drain leaves it alone, and --keep hands its placement to the cluster", a
   await ann.ok(["deploy", "hello.ts", "--keep", "1", ...QUICK]);
   const kept = await ann.ask<KeptService>("kept", "hello");
   expect([kept.isPinned, kept.waitsFor]).toEqual([undefined, "ann"]);
+});
+
+test("a machine that joins keeps its scaling rules and its earlier releases, and shares no name by accident", async () => {
+  const dan = new ClusterNode("dan");
+  cluster.nodes.push(dan);
+  await dan.up();
+  await ann.deploy("twin", source("of ann"), QUICK);
+  await dan.deploy("twin", source("of dan"), QUICK);
+  await dan.deploy("solo", source("v1"), [...QUICK, "--env", "COLOR=red"]);
+  await dan.ok(["secret", "set", "solo", "TOKEN"], { stdin: "hush" });
+  dan.write("cell.toml", '[cell.biology]\ncpu_target = "90%"\nmax_replicas = 2\n');
+  await dan.deploy("solo", source("v2"), QUICK);
+  const rules = async () => (await dan.ask<ScalingReport>("scaling", "solo")).rules;
+  const before = await rules();
+  expect(before).not.toEqual({});
+  await dan.join(await ann.token());
+  await until(async () => await ann.ask<KeptService | null>("kept", "solo") !== null, "the adoption");
+  expect(await rules()).toEqual(before);
+  await dan.ok(["rollback", "solo"]);
+  expect(await ann.call<string>("solo", "settings")).toBe("v1,red,hush");
+
+  expect(await ann.cell(["deploy", "twin.ts", "--keep", "2"]))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("it would replace another twin on dan") });
+  expect(await ann.cell(["move", "twin", "ann", "dan"]))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("dan has another service of this name") });
+  await dan.ok(["rm", "twin"]);
+  expect(await ann.call<string>("twin", "settings")).toBe("of ann,,");
+
+  await ann.ok(["deploy", "twin.ts", "--on", "dan", ...QUICK]);
+  await dan.ok(["down"]);
+  await ann.ok(["members", "remove", "dan"]);
+});
+
+test("after a node is removed, its services can be scaled and deployed anew", async () => {
+  await ann.ok(["scale", "twin", "2"]);
+  expect(await ann.ask<KeptService>("kept", "twin")).toMatchObject({ up: 2 });
+  ann.write("cell.toml", "[cell]\n");
+  await ann.deploy("solo", source("v3"), [...QUICK, "--env", "COLOR=blue"]);
+  expect(await ann.call<string>("solo", "settings")).toBe("v3,blue,");
 });

@@ -101,7 +101,10 @@ export class FleetArtifacts implements ArtifactsPort {
     const isPrivate = releases.length > 0 &&
       releases.every((release) => holdersOf(release)?.includes(caller) === false);
     if (!isPrivate || this.options.isManager(caller)) return this.manager.servePackage(sha256, base);
-    throw new CellError("PERMISSION_DENIED", "the code of a pinned service is only for its nodes and their managers");
+    throw new CellError(
+      "PERMISSION_DENIED",
+      "the code of a service without placement is only for its nodes and their managers",
+    );
   }
 
   /** Stops the transfers in the background. */

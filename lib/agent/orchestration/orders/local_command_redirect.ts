@@ -178,7 +178,8 @@ export class LocalCommandRedirect
     const { fleet, node, editor, isHere } = this.options;
     const { view } = fleet;
     const plan = species === undefined ? view?.services.current(service) : undefined;
-    const isLast = plan !== undefined && view?.report(plan).service.byHand.every((name) => name === view.self.name);
+    const isLast = plan?.releases.length === 0 &&
+      view?.report(plan).service.byHand.every((name) => name === view.self.name);
     if (!isLast || isHere(service)) await node.remove(service, species);
     fleet.requestReconcile(service);
     if (isLast) await editor.remove(service);

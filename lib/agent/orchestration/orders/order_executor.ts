@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, hasReason, isPin, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
 import {
+  type DesiredState,
   type Ending,
   type LocalState,
   NO_VERSION,
@@ -10,6 +11,7 @@ import {
   type ReleaseArtifacts,
   type SupervisorPort,
 } from "../../../fleet/mod.ts";
+import { decodeRules } from "../../../service/scaling_rules/mod.ts";
 import { home } from "../../../host/home/mod.ts";
 import {
   beforeReleaseOf,
@@ -194,6 +196,25 @@ export class OrderExecutor implements SupervisorPort {
       });
       if (!heldBack.has(name)) supervisor.reload(name);
     }
+  }
+
+  /** Stores the scaling rules and the earlier releases of a pinned service, before this node loses its records. */
+  storeAsOwn({ service, size, code }: DesiredState): void {
+    const { local: { store, supervisor }, heldBack } = this.options;
+    const stored = store.service(service);
+    if (stored === undefined || !hasKeptActive(stored)) return;
+    const { rules, fixedAfter } = decodeRules(size.policy);
+    const running = Math.min(...stored.releases.map(({ marks }) => marks.kept?.number ?? Infinity));
+    const replaced = code.releases.filter(({ number }) => number < running).map((release) => {
+      const { number, package: sha256, species, settings: sealed, again, createdAtMs } = release;
+      const marks = { sealed, again: again || undefined };
+      return { number, package: sha256, species, env: {}, marks, rules, swap: stored.swap, createdAtMs };
+    });
+    store.atomically(() => {
+      store.configure(service, { rules, fixedAfter });
+      store.setReplaced(service, replaced);
+    });
+    if (!heldBack.has(service)) supervisor.reload(service);
   }
 
   resume(service: string): void {
