@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readdirSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { amended, CellError, nameList, toCellError, tolerating, UsageError } from "../../lib/base/mod.ts";
+import { amended, CellError, nameList, toCellError, UsageError } from "../../lib/base/mod.ts";
 import {
   describeState,
   type Frame,
@@ -10,7 +10,7 @@ import {
   Repository,
 } from "../../lib/data/backup/mod.ts";
 import { CHANGE_FORMAT, moveEntry, namesIn, removeTreeSync } from "../../lib/data/changes/mod.ts";
-import { syncPath } from "../../lib/host/sys/mod.ts";
+import { namesIfPresent, syncPath } from "../../lib/host/sys/mod.ts";
 import { connectToOwner, withoutStage } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -116,7 +116,7 @@ async function openPlace(place: string): Promise<Repository> {
 
 /** Writes the data into an empty folder. The files are moved into place only when all are complete. */
 async function fill(folder: string, frames: () => AsyncIterable<Frame>): Promise<Replayed> {
-  const names = tolerating(["ENOENT"], () => readdirSync(folder).sort()) ?? [];
+  const names = namesIfPresent(folder).sort();
   if (names.length > 0) {
     throw new CellError(
       "ALREADY_EXISTS",

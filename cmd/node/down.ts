@@ -1,3 +1,4 @@
+import { identityOf, type ProcessIdentity } from "../../lib/host/sys/mod.ts";
 import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import {
   abridged,
@@ -10,7 +11,7 @@ import {
   succeeds,
 } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
-import { isRunning, longestDrainMs, processEntry } from "../../lib/agent/process/mod.ts";
+import { isRunning, longestDrainMs } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
@@ -106,17 +107,12 @@ async function endOrphans(instances: readonly NameOwner[], limitMs: number): Pro
 }
 
 /** A process that is being stopped, and the service name that it owns. */
-interface Ending {
+interface Ending extends ProcessIdentity {
   readonly owner: NameOwner;
-  readonly pid: number;
-  readonly startTicks: number | undefined;
 }
 
 function processesOf(named: readonly NameOwner[]): Ending[] {
-  return named.flatMap((owner) => {
-    const { pid } = owner;
-    return pid === undefined ? [] : [{ owner, pid, startTicks: processEntry(pid)?.startTicks }];
-  });
+  return named.flatMap((owner) => owner.pid === undefined ? [] : [{ owner, ...identityOf(owner.pid) }]);
 }
 
 /**

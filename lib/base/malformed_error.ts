@@ -1,4 +1,5 @@
 import { CellError } from "./errors.ts";
+import { tolerating } from "./tolerate_errors.ts";
 
 /** The INVALID_ARGUMENT error for malformed untrusted bytes. */
 export class MalformedError extends CellError {
@@ -10,10 +11,5 @@ export class MalformedError extends CellError {
 
 /** Returns the result of `read`, or undefined if it throws a `MalformedError`. Rethrows other errors. */
 export function ifWellFormed<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof MalformedError) return undefined;
-    throw error;
-  }
+  return tolerating(MalformedError, read);
 }

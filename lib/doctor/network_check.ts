@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
 import type { ClusterStatus, Member, NetworkCondition } from "../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../service/agent_client/mod.ts";
+import { tryAgent } from "../service/agent_client/mod.ts";
 import { answerWithin, minorityWarning, MINUTE, MS, SECOND } from "../base/mod.ts";
 import { DEFAULT_MULTICAST, ownInterfaces } from "../cluster/gossip/lan_discovery/mod.ts";
 import { nodeFile, readNodeFile } from "../host/home/mod.ts";
@@ -19,11 +19,11 @@ const { group: GROUP } = DEFAULT_MULTICAST;
 export const NETWORK: Check = {
   name: "network",
   run: async () => {
-    // Unlike `askCluster`, this works with an unreadable identity.
-    const condition = (await askAgent((agent) => agent.status()))?.network;
+    // Unlike `cluster`, this call works with an unreadable identity.
+    const condition = (await tryAgent(AGENT_MS_MAX, (agent) => agent.status()))?.network;
     return condition === undefined
       ? examineNetwork(undefined)
-      : examineCondition(condition) ?? examineNetwork((await askCluster())?.status);
+      : examineCondition(condition) ?? examineNetwork(await tryAgent(AGENT_MS_MAX, (agent) => agent.cluster()));
   },
 };
 
@@ -31,7 +31,7 @@ export const NETWORK: Check = {
 export const ADDRESSES: Check = {
   name: "addresses",
   run: async () => {
-    const status = (await askCluster())?.status;
+    const status = await tryAgent(AGENT_MS_MAX, (agent) => agent.cluster());
     if (status === undefined || status.nodePort === null) return ok("none needed while the network is off");
     return await examineAddresses(status.addresses, status.nodePort);
   },
@@ -49,7 +49,10 @@ export const MULTICAST: Check = {
 };
 
 /** Checks that the other nodes are alive. */
-export const CLUSTER: Check = { name: "cluster", run: async () => examineMembers((await askCluster())?.members ?? []) };
+export const CLUSTER: Check = {
+  name: "cluster",
+  run: async () => examineMembers(await tryAgent(AGENT_MS_MAX, (agent) => agent.members()) ?? []),
+};
 
 /** Returns the finding for a network problem or warning that the agent reports; undefined if it reports none. */
 export function examineCondition({ problem, warning }: NetworkCondition): CheckResult | undefined {
@@ -117,24 +120,6 @@ function halves(text: string): [found: string, advice: string] {
 
 function spanText(spanMs: number): string {
   return spanMs < MINUTE ? `${Math.round(spanMs / SECOND)} s` : `${Math.round(spanMs / MINUTE)} min`;
-}
-
-/** Returns the cluster's status and members; undefined if no agent answers in time. */
-function askCluster(): Promise<{ status: ClusterStatus; members: Member[] } | undefined> {
-  return askAgent(async (agent) => {
-    const [status, members] = await Promise.all([agent.cluster(), agent.members()]);
-    return { status, members };
-  });
-}
-
-/** Returns undefined if the agent does not run or does not answer. */
-async function askAgent<T>(question: (agent: AgentClient) => Promise<T>): Promise<T | undefined> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
-    return await question(agent);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Tries a TCP connection. Returns why it failed, or undefined on success. */

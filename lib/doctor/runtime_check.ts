@@ -1,5 +1,6 @@
 import { openSync } from "node:fs";
 import { arch, release, type } from "node:os";
+import { toCellError } from "../base/mod.ts";
 import { effectiveUserId, ownedFile, tryLockExclusive } from "../host/sys/mod.ts";
 import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
 import { type Check, fail, ok, warn } from "./check.ts";
@@ -30,8 +31,10 @@ export const LIBC: Check = {
       tryLockExclusive(file.fd);
       return ok("found, locks work");
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      return fail(why, "install the C library that the binary was built for: glibc or, for the musl builds, musl");
+      return fail(
+        toCellError(error).message,
+        "install the C library that the binary was built for: glibc or, for the musl builds, musl",
+      );
     }
   },
 };

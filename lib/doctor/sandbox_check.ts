@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { orElse } from "../base/mod.ts";
 import { stateFile } from "../host/home/mod.ts";
 import {
@@ -13,7 +13,7 @@ import {
   systemProgram,
   tryBubblewrap,
 } from "../host/sandbox/mod.ts";
-import { isLandlockSwitchedOff, landlockAbi } from "../host/sys/mod.ts";
+import { isLandlockSwitchedOff, landlockAbi, textIfReadable } from "../host/sys/mod.ts";
 import { roleOf } from "../package/mod.ts";
 import { type Check, type CheckResult, ok, warn } from "./check.ts";
 
@@ -133,8 +133,7 @@ async function servicesOlderThanSandbox(): Promise<string[]> {
 }
 
 function sandboxFacts(): SandboxFacts {
-  const textOf = (path: string): string => existsSync(path) ? readFileSync(path, "utf8").trim() : "";
-  const sysctl = (name: string): string => textOf(`/proc/sys/${name.replace(".", "/")}`);
+  const sysctl = (name: string) => textIfReadable(`/proc/sys/${name.replace(".", "/")}`)?.trim();
   const problem = tryBubblewrap("own") ?? tryBubblewrap("machine");
   return {
     platform: process.platform,

@@ -1,7 +1,7 @@
-import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { home, NUCLEUS, runDirectory } from "../host/home/mod.ts";
+import { namesIfPresent } from "../host/sys/mod.ts";
 import { dialUnix, listenUnix } from "../net/mod.ts";
 import { listInstances } from "../service/mod.ts";
 import { type Check, fail, ok, warn } from "./check.ts";
@@ -54,6 +54,5 @@ export const SERVICES: Check = {
 };
 
 function socketNames(): string[] {
-  const folder = join(home(), "run");
-  return existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(".sock")) : [];
+  return namesIfPresent(join(home(), "run")).filter((name) => name.endsWith(".sock"));
 }

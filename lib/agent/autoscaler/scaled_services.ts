@@ -88,9 +88,8 @@ export class ScaledServices {
   /** Records a worker's registration, and returns which load samples it should send. */
   onRegistered({ service, pid, release, startedAt }: Registration): Sampling | undefined {
     const sampling = this.#samplingOf(service);
-    if (!this.#workers.has(service)) this.#workers.set(service, new WorkerSamples());
     const idleMemoryBytes = Date.now() - startedAt.getTime() < FRESH_MS ? usageOf(pid).memoryBytes : undefined;
-    this.#workers.get(service)!.register(pid, { sampling, release, idleMemoryBytes });
+    this.#workers.getOrInsert(service, new WorkerSamples()).register(pid, { sampling, release, idleMemoryBytes });
     return sampling;
   }
 

@@ -23,8 +23,7 @@ export class LongCalls {
   /** Answers from the last sample, and takes the next one. */
   isBusy(service: string, nowMs: number): boolean {
     for (const [name, { askedAtMs }] of this.#watches) if (nowMs - askedAtMs > PAUSE_MS_MAX) this.#watches.delete(name);
-    const watch = this.#watches.get(service) ?? { askedAtMs: nowMs, isSampling: false, busySinceMs: undefined };
-    this.#watches.set(service, watch);
+    const watch = this.#watches.getOrInsert(service, { askedAtMs: nowMs, isSampling: false, busySinceMs: undefined });
     watch.askedAtMs = nowMs;
     if (!watch.isSampling) void this.#sample(service, watch);
     return watch.busySinceMs !== undefined && nowMs - watch.busySinceMs < BUSY_MS_MAX;

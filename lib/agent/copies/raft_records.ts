@@ -39,13 +39,8 @@ export class RaftRecords {
 }
 
 /** Awaits a request, and reports each way in which the store can be silent as UNAVAILABLE. */
-async function answered<T>(request: Promise<T>): Promise<T> {
-  try {
-    return await request;
-  } catch (error) {
-    if (isSilence(error)) throwUnavailable(error);
-    throw error;
-  }
+function answered<T>(request: Promise<T>): Promise<T> {
+  return request.catch((error: unknown) => isSilence(error) ? throwUnavailable(error) : Promise.reject(error));
 }
 
 function throwUnavailable(cause: unknown): never {

@@ -66,8 +66,12 @@ export class MemberChanges {
   #absent({ id, name, state, sinceMs: agoMs }: Seen, nowMs: number): KnownEntry[] {
     const wasAlive = this.#versions.has(id);
     const sinceMs = Math.round(nowMs - agoMs);
-    const absence = this.#absences.get(id) ?? { sinceMs, noticedAtMs: nowMs, isOrderly: false, isRecorded: false };
-    this.#absences.set(id, absence);
+    const absence = this.#absences.getOrInsert(id, {
+      sinceMs,
+      noticedAtMs: nowMs,
+      isOrderly: false,
+      isRecorded: false,
+    });
     absence.isOrderly = state === "left";
     const isCertain = wasAlive ? state !== "suspect" : state === "failed" && nowMs - absence.noticedAtMs >= FIND_MS_MAX;
     if (absence.isRecorded || !isCertain) return [];

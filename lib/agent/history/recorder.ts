@@ -185,8 +185,7 @@ export class HistoryRecorder implements HistoryApi {
         continue;
       }
       const { service } = view.report(plan);
-      const changes = this.#kept.get(name) ?? new KeptChanges(this.#startedAtMs);
-      this.#kept.set(name, changes);
+      const changes = this.#kept.getOrInsertComputed(name, () => new KeptChanges(this.#startedAtMs));
       const absenceOf = this.#members.absenceOf.bind(this.#members);
       const viewpoint = { selfId: view.self.id, isInMinority: view.isInMinority, nowMs: Date.now(), absenceOf };
       this.#journal.add(changes.see(service, viewpoint));

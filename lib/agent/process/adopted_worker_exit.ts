@@ -1,10 +1,10 @@
 import { MS, pollWithin } from "../../base/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
-import { reapChild } from "../../host/sys/mod.ts";
+import { type ProcessIdentity, reapChild } from "../../host/sys/mod.ts";
 import type { ExitStatus } from "../core/mod.ts";
 import { isRunning } from "./process_scan.ts";
-import { isPidReused, type ProcessIdentity } from "./signal.ts";
+import { isPidReused } from "./signal.ts";
 
 /** How often a process is polled while it accepts no connection, because it is starting or exiting. */
 const POLL_MS = 100 * MS;

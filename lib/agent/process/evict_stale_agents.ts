@@ -1,8 +1,8 @@
 import { holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import { allPids, commandOf } from "../../host/sys/mod.ts";
+import { allPids, commandOf, identityOf } from "../../host/sys/mod.ts";
 import { holdsLostLock, isRunning } from "./process_scan.ts";
-import { identityOf, send } from "./signal.ts";
+import { send } from "./signal.ts";
 
 /**
  * How long to wait for a stale agent to exit. Within this time it notices by itself that the home has another agent.

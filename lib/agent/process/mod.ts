@@ -37,7 +37,7 @@ export { ownPlaces, ReleaseSandboxes } from "./release_sandboxes.ts";
 export { findInstance, type RunningInstance } from "./running_sandboxes.ts";
 export { longestDrainMs, timeoutsOf } from "./release_timeouts.ts";
 export { sweepSandboxes } from "./worker_processes.ts";
-export { identityOf, killGroup } from "./signal.ts";
+export { killGroup } from "./signal.ts";
 export { workerEnvironment } from "./worker_environment.ts";
 export { unpackedImageOf, workerVariables } from "./image_sandbox.ts";
 export { prepareStage } from "./release_stage.ts";

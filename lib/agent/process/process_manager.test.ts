@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
 import { claimInstance } from "../../host/home/mod.ts";
-import { processEntry } from "../../host/sys/mod.ts";
+import { identityOf, processEntry } from "../../host/sys/mod.ts";
 import { awaitDrain, findOrphans, killOrphans, ProcessManager } from "./mod.ts";
 import { holdsLostLock, instanceProcesses, isRunning, mayBeWorkerOf } from "./process_scan.ts";
-import { askToEnd, identityOf, killGroup } from "./signal.ts";
+import { askToEnd, killGroup } from "./signal.ts";
 
 const HAS_PROC = process.platform === "linux";
 const SHA256 = "a".repeat(64);

@@ -1,6 +1,7 @@
 import { readlinkSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { errorCode, orElse } from "../../base/mod.ts";
+import { orElse } from "../../base/mod.ts";
+import { isAlive } from "../../host/home/mod.ts";
 import { SANDBOXES_FOLDER } from "../../host/sandbox/mod.ts";
 import {
   allPids,
@@ -9,9 +10,9 @@ import {
   namesIfReadable,
   type ProcessEntry,
   processEntry,
+  type ProcessIdentity,
 } from "../../host/sys/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
-import type { ProcessIdentity } from "./signal.ts";
 
 /** An instance's worker, or a process that the worker has started. */
 export interface InstanceProcess extends ProcessEntry {
@@ -22,11 +23,7 @@ export interface InstanceProcess extends ProcessEntry {
 
 /** Whether the process that had `pid` and `startTicks` still runs; without `startTicks` whether any has the pid. */
 export function isRunning({ pid, startTicks }: ProcessIdentity): boolean {
-  try {
-    process.kill(pid, 0);
-  } catch (error) {
-    if (errorCode(error) === "ESRCH") return false;
-  }
+  if (!isAlive(pid)) return false;
   const entry = processEntry(pid);
   return entry === undefined || !entry.isZombie && (startTicks === undefined || entry.startTicks === startTicks);
 }

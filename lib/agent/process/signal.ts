@@ -1,17 +1,5 @@
 import { tolerating } from "../../base/mod.ts";
-import { processEntry } from "../../host/sys/mod.ts";
-
-/** Identifies a process by pid and start time, because pids are reused. */
-export interface ProcessIdentity {
-  readonly pid: number;
-  /** See `ProcessEntry`; undefined where there is no table of processes. */
-  readonly startTicks: number | undefined;
-}
-
-/** The process that has a pid now. */
-export function identityOf(pid: number): ProcessIdentity {
-  return { pid, startTicks: processEntry(pid)?.startTicks };
-}
+import { processEntry, type ProcessIdentity } from "../../host/sys/mod.ts";
 
 /** Sends SIGTERM to a process, unless it has exited. */
 export function askToEnd(process: ProcessIdentity): void {

@@ -21,11 +21,11 @@ import {
 } from "../../host/home/mod.ts";
 import { SandboxLogWatcher } from "../../host/logs/mod.ts";
 import { forwardFinalCounters } from "../../service/mod.ts";
-import { commandOf, processEntry, ProcessTree } from "../../host/sys/mod.ts";
+import { commandOf, identityOf, processEntry, type ProcessIdentity, ProcessTree } from "../../host/sys/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { isRunning } from "./process_scan.ts";
 import { marksTree } from "./release_timeouts.ts";
-import { askToEnd, identityOf, isPidReused, killGroup, type ProcessIdentity, send } from "./signal.ts";
+import { askToEnd, isPidReused, killGroup, send } from "./signal.ts";
 
 /** bubblewrap exits with this plus the number of the signal that has ended the worker. */
 const SIGNALLED = 128;

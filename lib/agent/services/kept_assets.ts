@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, realpathSync, rmdirSync, statSync } from "node:fs";
+import { existsSync, realpathSync, rmdirSync, statSync } from "node:fs";
 import { link, mkdir, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { KeyedMutex, toCellError, tolerating } from "../../base/mod.ts";
 import { assetFolder, assetFolders } from "../../host/home/mod.ts";
+import { namesIfPresent } from "../../host/sys/mod.ts";
 import { allowsLinks, packageManifest, packagePath, programSettings } from "../../package/mod.ts";
 import { HashedAssets, keptPackagesIn } from "../../service/assets/mod.ts";
 
@@ -37,7 +38,7 @@ export class KeptAssets {
   /** Updates all folders, after packages were added or removed. A failure is logged. */
   async updateAll(): Promise<void> {
     try {
-      for (const service of namesIn(assetFolders())) await this.update(service);
+      for (const service of namesIfPresent(assetFolders())) await this.update(service);
     } catch (error) {
       this.log(`warn: keeping the hashed assets: ${toCellError(error).message}`);
     }
@@ -46,7 +47,7 @@ export class KeptAssets {
   async #remove(service: string): Promise<void> {
     const folder = assetFolder(service);
     if (!existsSync(folder)) return;
-    for (const name of namesIn(folder)) await rm(join(folder, name), { recursive: true });
+    for (const name of namesIfPresent(folder)) await rm(join(folder, name), { recursive: true });
     // If the name was deployed again meanwhile, a sandbox may have mounted the folder.
     if (this.packagesOf(service) === undefined) rmdirSync(folder);
   }
@@ -60,7 +61,9 @@ async function keep(service: string, needed: readonly string[]): Promise<void> {
   const past = keptPackagesIn(folder).filter((sha256) => !needed.includes(sha256) && isStored(sha256))
     .sort((one, other) => neededAtMs(other) - neededAtMs(one));
   const kept = [...needed.filter(isStored), ...past.slice(0, PAST_PACKAGES_MAX)];
-  for (const name of namesIn(folder)) if (!kept.includes(name)) await rm(join(folder, name), { recursive: true });
+  for (const name of namesIfPresent(folder)) {
+    if (!kept.includes(name)) await rm(join(folder, name), { recursive: true });
+  }
   const errors: unknown[] = [];
   for (const sha256 of needed.filter(isStored)) {
     const path = join(folder, sha256);
@@ -105,8 +108,4 @@ async function copyIfIntact(file: string, hash: string, target: string): Promise
   await rm(target, { force: true });
   const bytes = await readFile(file);
   if (Bun.CryptoHasher.hash("sha256", bytes, "hex") === hash) await writeFile(target, bytes, { mode: 0o400 });
-}
-
-function namesIn(folder: string): string[] {
-  return tolerating(["ENOENT"], () => readdirSync(folder)) ?? [];
 }

@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { answerWithin, CellError, DRAIN_GRACE_MS, stopBudget, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, DRAIN_GRACE_MS, orThrow, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { bridgeArguments, bridgeSocket, type BridgeTarget, removeBridgeSockets } from "./bridge_target.ts";
 
@@ -72,8 +72,8 @@ export class BridgeProcesses {
   }
 
   #spawn(target: BridgeTarget): Bun.Subprocess<"pipe", "pipe", "pipe"> {
-    try {
-      return Bun.spawn([...this.command, ...bridgeArguments(target)], {
+    const spawn = () =>
+      Bun.spawn([...this.command, ...bridgeArguments(target)], {
         cwd: "/",
         env: { CELL_HOME: home() },
         stdin: "pipe",
@@ -82,9 +82,7 @@ export class BridgeProcesses {
         // Detach the bridge, so that Ctrl-C on a foreground agent does not break calls in flight.
         detached: true,
       });
-    } catch (error) {
-      throw notStarting(target, toCellError(error).message);
-    }
+    return orThrow(spawn, (error) => notStarting(target, toCellError(error).message));
   }
 }
 

@@ -30,8 +30,7 @@ export class HeartbeatPages {
   open(id: InstanceId, pid: number, fd: number): void {
     const instance = formatInstanceId(id);
     // Reuse the worker's existing page, so that repeated requests cannot fill the agent with memory mappings.
-    const open = this.#pages.get(instance) ?? openPage(id, pid, fd);
-    this.#pages.set(instance, open);
+    const open = this.#pages.getOrInsertComputed(instance, () => openPage(id, pid, fd));
     open.page.isRead = true;
     this.#timer ??= setInterval(() => this.read(), this.#periodMs).unref();
   }

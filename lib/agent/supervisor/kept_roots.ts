@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from "node:fs";
+import { existsSync, renameSync, rmdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse, toCellError, tolerating } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { discardTree, type SandboxPlan, temporaryFolderOf } from "../../host/sandbox/mod.ts";
+import { namesIfPresent } from "../../host/sys/mod.ts";
 import {
   adoptPlace,
   containersFolder,
@@ -85,7 +86,7 @@ export class KeptRoots {
 
   /** Like `prune`, for all services, and for what an earlier agent had not finished deleting. */
   pruneAll(): void {
-    for (const name of namesIn(containersFolder())) {
+    for (const name of namesIfPresent(containersFolder())) {
       if (name.startsWith(TRASH_PREFIX)) this.#discard(join(containersFolder(), name));
       else this.prune(name);
     }
@@ -97,7 +98,7 @@ export class KeptRoots {
     const needed = existsSync(folder) ? this.#neededPackages(service) : undefined;
     if (needed === undefined) return;
     const plans = this.#plansOf(service);
-    const unneeded = namesIn(folder).flatMap((sha256) =>
+    const unneeded = namesIfPresent(folder).flatMap((sha256) =>
       needed.includes(sha256) || plans.some((plan) => runs(plan, sha256))
         ? this.#outdatedFolders(service, sha256)
         : join(folder, sha256)
@@ -114,7 +115,7 @@ export class KeptRoots {
   /** The kept folders of a package for variables that the service has had long ago. */
   #outdatedFolders(service: string, sha256: string): string[] {
     const parent = keptFoldersOf(service, sha256);
-    const older = namesIn(parent).map((name) => join(parent, name))
+    const older = namesIfPresent(parent).map((name) => join(parent, name))
       .sort((one, other) => statSync(other).mtimeMs - statSync(one).mtimeMs).slice(NEWEST_KEPT);
     if (older.length === 0) return [];
     const releases = this.supervisor.options.store.service(service)?.releases ?? [];
@@ -156,8 +157,4 @@ function runs(plan: SandboxPlan, sha256: string): boolean {
 function usedFolderOf({ ownFolder }: SandboxPlan): string | undefined {
   const place = placeOf(temporaryFolderOf(ownFolder));
   return place && dirname(place);
-}
-
-function namesIn(folder: string): string[] {
-  return tolerating(["ENOENT"], () => readdirSync(folder)) ?? [];
 }

@@ -8,8 +8,7 @@ export class PendingSyncs {
 
   /** Counts `sync` as pending until it settles, and passes its outcome on. */
   async track<T>(service: string, sync: Promise<T>): Promise<T> {
-    const syncs = this.#services.get(service) ?? { count: 0, endedAt: -Infinity };
-    this.#services.set(service, syncs);
+    const syncs = this.#services.getOrInsert(service, { count: 0, endedAt: -Infinity });
     syncs.count++;
     try {
       return await sync;

@@ -32,9 +32,7 @@ export class RecentCrashes {
     // A SIGKILL from a person or a script says nothing about the next process.
     const isOwnFault = status.signal !== "SIGKILL" || status.isOutOfMemory === true || status.overLimit !== undefined;
     const ends = [...this.of({ id, release })?.ends ?? [], isOwnFault ? end : { ...end, upMs: null }];
-    const instances = this.#services.get(id.service) ?? new Map<number, InstanceCrashes>();
-    this.#services.set(id.service, instances);
-    instances.set(id.number, {
+    this.#services.getOrInsert(id.service, new Map()).set(id.number, {
       release,
       reason: explainExit(instance, reason, endingIn(reason)),
       lines: readCrashLog(instance, LINES_SHOWN_MAX),

@@ -10,13 +10,12 @@ import {
   type SandboxPlan,
   storeSandbox,
 } from "../../host/sandbox/mod.ts";
-import { pauseAfter, PolledPipe } from "../../host/sys/mod.ts";
+import { identityOf, pauseAfter, PolledPipe } from "../../host/sys/mod.ts";
 import { dataSettings, packageManifest } from "../../package/mod.ts";
 import type { ExecControl } from "../../service/agent_api/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import {
   findInstance,
-  identityOf,
   killGroup,
   lowerPriority,
   makeExpendable,

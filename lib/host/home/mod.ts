@@ -98,7 +98,7 @@ export { readJson, writeJson } from "./json_file.ts";
 export { localSecret } from "./local_secret.ts";
 export { ClaimMonitor } from "./service_names/claim_monitor.ts";
 export * from "./service_names/name_validation.ts";
-export { openLocked } from "./service_names/name_lock.ts";
+export { isAlive, openLocked } from "./service_names/name_lock.ts";
 export { withSetting } from "./node_config/insert_setting.ts";
 export { nodeFileText, type NodeSettings, parseNodeFile, readNodeFile } from "./node_config/node_file.ts";
 export { readNodeWeight } from "./node_config/node_weight.ts";

@@ -1,4 +1,5 @@
 import { constants, fstatSync, openSync, readSync, writeSync } from "node:fs";
+import { LOG_MODE } from "./copy_truncate.ts";
 import { truncateLine } from "./truncate_line.ts";
 import { endLine, linePrefix } from "./log_line.ts";
 import { logPaths } from "./log_paths.ts";
@@ -7,7 +8,6 @@ import { orElse } from "../../base/mod.ts";
 import { withoutSecrets } from "./hidden_secrets.ts";
 
 const APPEND = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT;
-const LOG_MODE = 0o600;
 
 /**
  * Appends a system message such as "exited with code 1" to an instance's log, whether or not the instance runs. On

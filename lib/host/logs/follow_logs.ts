@@ -1,4 +1,4 @@
-import { MS } from "../../base/mod.ts";
+import { MS, pollWithin } from "../../base/mod.ts";
 import type { LogLine } from "./log_line.ts";
 import { loggedInstances } from "./log_paths.ts";
 import { LogTail } from "./log_tail.ts";
@@ -28,13 +28,15 @@ export async function* followLogs(
   using stack = new DisposableStack();
   const tails = new Map(logs.map(({ instance, parts }) => [instance, stack.use(new LogTail(instance, parts[0]))]));
   yield* mergeLast(logs, { ...options, last });
-  while (signal?.aborted !== true) {
+  const readAll = (): LogLine[][] => {
     for (const instance of loggedInstances(service, options.instance)) {
       if (!tails.has(instance)) tails.set(instance, stack.use(new LogTail(instance)));
     }
-    const lines = [...tails.values()].map((tail) => tail.read());
-    yield* merge(lines);
-    if (lines.every((some) => some.length === 0)) await pause(signal);
+    return [...tails.values()].map((tail) => tail.read());
+  };
+  const hasLines = (lists: LogLine[][]): boolean => lists.some(({ length }) => length > 0);
+  while (signal?.aborted !== true) {
+    yield* merge(await pollWithin(Infinity, readAll, hasLines, { intervalMs: POLL_MS, signal }));
   }
 }
 
@@ -51,14 +53,4 @@ function* merge(lists: readonly LogLine[][]): Generator<LogLine, void, void> {
     if (first === undefined) return;
     yield lists[first]![positions[first]!++]!;
   }
-}
-
-async function pause(signal: AbortSignal | undefined): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, POLL_MS);
-  const onAbort = () => resolve();
-  signal?.addEventListener("abort", onAbort);
-  await promise;
-  signal?.removeEventListener("abort", onAbort);
-  clearTimeout(timer);
 }

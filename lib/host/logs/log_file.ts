@@ -228,8 +228,9 @@ export class LogFile {
       return;
     }
     // Skip the rename if a draining predecessor has already rotated the file, or if it was removed.
+    // Another writer can still do so between the check and the rename.
     const found = statSync(paths.current, { throwIfNoEntry: false });
-    if (found?.ino === this.#inode) moveAside(paths);
+    if (found?.ino === this.#inode) tolerating(["ENOENT"], () => renameSync(paths.current, paths.old));
     this.#reopen(paths);
   }
 
@@ -261,8 +262,3 @@ export class LogFile {
 
 const NEWLINE = 10;
 const STDOUT = 1;
-
-/** Renames the current log to the old one. Tolerates that another writer has just done so. */
-function moveAside({ current, old }: LogPaths): void {
-  tolerating(["ENOENT"], () => renameSync(current, old));
-}

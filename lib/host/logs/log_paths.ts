@@ -79,14 +79,9 @@ function isLogName(name: string): boolean {
 export function loggedInstances(service?: string, number?: number): string[] {
   if (service !== undefined && isAccessLogName(service)) return existsSync(logPaths(service).current) ? [service] : [];
   const isWanted = (name: string): boolean => service === ALL_SERVICES ? name !== NUCLEUS : name === (service ?? name);
-  const ids = logNames()
-    .map(parseInstanceId)
-    .filter((id) => id !== undefined && isWanted(id.service))
-    .filter((id) => number === undefined || id!.number === number);
-  return ids
-    .map((id) => id!)
-    .sort(compareInstances)
-    .map(formatInstanceId);
+  const ids = logNames().flatMap((name) => parseInstanceId(name) ?? [])
+    .filter((id) => isWanted(id.service) && (number === undefined || id.number === number));
+  return ids.sort(compareInstances).map(formatInstanceId);
 }
 
 /** The services that have logs, sorted. */

@@ -1,6 +1,6 @@
 import { closeSync, fchmodSync } from "node:fs";
 import { MS, SECOND, succeeds } from "../../base/mod.ts";
-import { anonymousFile, isReadableWithin, makePipe, redirect } from "../sys/mod.ts";
+import { anonymousFile, closingOnFailure, isReadableWithin, makePipe, redirect } from "../sys/mod.ts";
 import { HIDDEN, hiddenTexts } from "./hidden_secrets.ts";
 
 /** Taken before a worker wraps it for the service's children. */
@@ -43,7 +43,7 @@ export class OutputGuard {
     const { readFd, writeFd } = makePipe();
     opened.adopt(writeFd, closeSync);
     const secrets = hiddenTexts().map((text) => `${text}\n`).join("");
-    try {
+    closingOnFailure(readFd, () => {
       // A child may switch users and then open /dev/stdout. The mode is safe, because the pipe has no other path.
       succeeds(() => fchmodSync(writeFd, 0o622));
       const files = secrets === "" ? [] : [opened.adopt(anonymousFile(secrets), closeSync)];
@@ -57,10 +57,7 @@ export class OutputGuard {
         detached: true,
         onExit: () => void (this.#isClosed || onKilled()),
       }).unref();
-    } catch (error) {
-      closeSync(readFd);
-      throw error;
-    }
+    });
     this.#readFd = readFd;
     redirect(writeFd, 1);
     redirect(writeFd, 2);

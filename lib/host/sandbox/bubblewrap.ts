@@ -31,10 +31,7 @@ export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[
   let hasSize: boolean | undefined;
   const boundsTemporaryFiles = (): boolean => hasSize ??= tryBubblewrap(view, SIZE_TRIAL) === undefined;
   return {
-    problem(network) {
-      if (!problems.has(network)) problems.set(network, tryBubblewrap(view, { network }));
-      return problems.get(network);
-    },
+    problem: (network) => problems.getOrInsertComputed(network, () => tryBubblewrap(view, { network })),
     boundsTemporaryFiles,
     wrap(plan, worker) {
       if (plan.reachesOutside) return enclose(plan, worker);

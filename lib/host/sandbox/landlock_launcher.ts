@@ -1,5 +1,5 @@
 import { closeSync, readFileSync } from "node:fs";
-import { toCellError } from "../../base/mod.ts";
+import { logFailure } from "../../base/mod.ts";
 import {
   type Capability,
   closeToOtherProcesses,
@@ -103,11 +103,7 @@ function obey(fd: number): LaunchOrder["env"] {
  * sandbox works without it.
  */
 function guardDevices(): void {
-  try {
-    makeDevicesReadOnly();
-  } catch (error) {
-    console.error(`warn: this service can change the modes of the machine's devices: ${toCellError(error).message}`);
-  }
+  logFailure(console.error, "warn: this service can change the modes of the machine's devices", makeDevicesReadOnly);
 }
 
 /**

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync,
 import { basename, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home, ownLock, runDirectory } from "../home/mod.ts";
-import { jsonIfReadable, textIfReadable } from "../sys/mod.ts";
+import { jsonIfReadable, type ProcessIdentity, textIfReadable } from "../sys/mod.ts";
 import { discardTree, removeTree } from "./remove_tree.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
@@ -13,12 +13,6 @@ import type { SandboxPlan } from "./sandbox_plan.ts";
 export const SANDBOXES_FOLDER = ".sandboxes";
 const EXTENSION = ".json";
 
-/** A pid, with the start time that tells its process from later ones. */
-export interface StartedProcess {
-  readonly pid: number;
-  readonly startTicks: number | undefined;
-}
-
 /**
  * The record of a started sandbox, for a restarted agent. Its file is beside the worker's own folder, where the worker
  * cannot write it.
@@ -26,13 +20,13 @@ export interface StartedProcess {
 export interface StoredSandbox {
   readonly plan: SandboxPlan;
   /** The process that the agent has started: bubblewrap, else the worker itself. */
-  readonly launcher: StartedProcess;
+  readonly launcher: ProcessIdentity;
   /** The worker process. Under bubblewrap it is known only after the worker has requested its name. */
-  readonly worker?: StartedProcess;
+  readonly worker?: ProcessIdentity;
   /**
    * The init process of the pid namespace, if there is one. When it exits, all processes in the namespace are killed.
    */
-  readonly init?: StartedProcess;
+  readonly init?: ProcessIdentity;
   /** For `cell exec`: the instance, or the service, that no failed check restarts meanwhile. */
   readonly spares?: string | undefined;
 }

@@ -1,4 +1,4 @@
-import { CellError, closestWord, type Code, didYouMean, toCellError } from "../../base/mod.ts";
+import { CellError, closestWord, type Code, didYouMean, orThrow, toCellError } from "../../base/mod.ts";
 import { type Key, type KeyGroup, type KeyTable, rowsOf, type Values, valuesOf } from "./key_table.ts";
 import { isTable, TomlFile, type TomlTable, valueAt } from "./toml_file.ts";
 import { EntryError, parseValue, showValue } from "./value_types.ts";
@@ -20,11 +20,7 @@ export class KeyReader {
   /** Throws for a text that is not TOML. `place` is the file's name in errors. */
   constructor(private readonly format: FileFormat, place: string, text: string) {
     this.#file = new TomlFile(place, text);
-    try {
-      this.#document = this.#file.parse();
-    } catch (error) {
-      throw new CellError(format.code, (error as Error).message, { cause: error });
-    }
+    this.#document = orThrow(() => this.#file.parse(), (cause) => new CellError(format.code, cause.message, { cause }));
   }
 
   /** The table at `keys`, if the file has it. Throws when another value stands there. */

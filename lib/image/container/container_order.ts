@@ -2,23 +2,16 @@ import { closeSync, readFileSync } from "node:fs";
 import { CellError } from "../../base/mod.ts";
 import { FIRST_FILE, type HostPaths, type Launch } from "../../host/sandbox/mod.ts";
 import { anonymousFile } from "../../host/sys/mod.ts";
-import type { ImageConfig } from "../format/mod.ts";
+import type { UnpackedImage } from "../store/mod.ts";
 import type { RunningContainer } from "./running_container.ts";
 
 /** An agent may start workers of a newer binary, so the order names its format. */
 const VERSION = 1;
 
-/** An image that this node has unpacked. */
-export interface OrderedImage {
-  /** The folder of its files. */
-  readonly root: string;
-  readonly config: ImageConfig;
-}
-
 /** The agent's instructions for the worker of an image. */
-export interface ContainerOrder extends OrderedImage {
+export interface ContainerOrder extends UnpackedImage {
   /** The images of `sidecars`, by the name of the sidecar. */
-  readonly sidecars?: { readonly [name: string]: OrderedImage };
+  readonly sidecars?: { readonly [name: string]: UnpackedImage };
   /** The service's variables and secrets. In the worker's own environment, `LD_PRELOAD` could run code. */
   readonly env: Readonly<Record<string, string>>;
   /** An empty folder for mount points, and for the changes that a task makes. The agent removes it. */

@@ -16,7 +16,6 @@ import {
   mkdirSync,
   mkdtempSync,
   openSync,
-  readdirSync,
   readlinkSync,
   statSync,
   symlinkSync,
@@ -26,7 +25,7 @@ import {
 import { join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { jsonIfReadable, removePidFilesBefore, tryLockExclusive } from "../../host/sys/mod.ts";
+import { jsonIfReadable, namesIfPresent, removePidFilesBefore, tryLockExclusive } from "../../host/sys/mod.ts";
 
 /** Carries the result of `keptFolderName` among the variables of a release. The image does not get it. */
 export const KEPT_FOLDER_VARIABLE = "CELL_KEPT_FOLDER";
@@ -66,7 +65,7 @@ export function changesIn(place: string, sidecar?: string): string {
 /** The places of a kept folder, the last used one first. */
 export function placesIn(keptFolder: string): string[] {
   const usedAtMs = (place: string): number => statSync(place).mtimeMs;
-  return (tolerating(["ENOENT"], () => readdirSync(keptFolder)) ?? []).map((name) => join(keptFolder, name))
+  return namesIfPresent(keptFolder).map((name) => join(keptFolder, name))
     .sort((one, other) => usedAtMs(other) - usedAtMs(one));
 }
 

@@ -40,15 +40,12 @@ export function isBubblewrapConfined(): boolean {
 }
 
 function tryContainer(bubblewrap: string): string | undefined {
-  const folder = mkdtempSync(join(cacheDirectory(), "container-"));
-  try {
-    for (const name of ["lower", "upper", "work", "view"]) mkdirSync(join(folder, name));
-    const trial = { read: [bubblewrap], write: [folder], container: { hasOutbound: false } };
-    const problem = tryBubblewrap("own", trial, [TRIAL, "trial", folder, bubblewrap]);
-    // A trial on a full disk fails as it does without overlayfs.
-    if (problem !== undefined) assertRoom(0, folder);
-    return problem !== undefined && isBubblewrapConfined() ? `${problem}. ${APPARMOR_HINT}` : problem;
-  } finally {
-    removeTree(folder);
-  }
+  using cleanup = new DisposableStack();
+  const folder = cleanup.adopt(mkdtempSync(join(cacheDirectory(), "container-")), removeTree);
+  for (const name of ["lower", "upper", "work", "view"]) mkdirSync(join(folder, name));
+  const trial = { read: [bubblewrap], write: [folder], container: { hasOutbound: false } };
+  const problem = tryBubblewrap("own", trial, [TRIAL, "trial", folder, bubblewrap]);
+  // A trial on a full disk fails as it does without overlayfs.
+  if (problem !== undefined) assertRoom(0, folder);
+  return problem !== undefined && isBubblewrapConfined() ? `${problem}. ${APPARMOR_HINT}` : problem;
 }

@@ -77,8 +77,7 @@ export function joinProcesses(
   const pid = initInRoot(view.path)?.pid;
   if (pid === undefined) throw new CellError("UNAVAILABLE", "the instance has just ended. Run the command again");
   // It stays open in this process, where nsenter finds it without passing it on to the command.
-  const owner = owners.get(pid) ?? openOwnerOfNamespace(pid, "pid");
-  owners.set(pid, owner);
+  const owner = owners.getOrInsertComputed(pid, () => openOwnerOfNamespace(pid, "pid"));
   const hasOwnIpc = namespaceOf(pid, "ipc") !== namespaceOf("self", "ipc");
   const hasOwnUsers = namespaceOf(pid, "user") !== namespaceAt(owner);
   const namespaces = String(FIRST_FILE + files.length);

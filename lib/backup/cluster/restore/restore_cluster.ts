@@ -128,10 +128,6 @@ function downloadsFolder(): string {
   return path;
 }
 
-async function attempt<T>({ place }: RestoreRequest, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    throw failedAttempt(`restoring ${place}`, error);
-  }
+function attempt<T>({ place }: RestoreRequest, work: () => Promise<T>): Promise<T> {
+  return work().catch((error: unknown) => Promise.reject(failedAttempt(`restoring ${place}`, error)));
 }

@@ -1,6 +1,5 @@
-import { closeSync } from "node:fs";
 import { CellError, MS, orElse, SECOND } from "../../../base/mod.ts";
-import { tryLockExclusive } from "../../sys/mod.ts";
+import { closingOnFailure, tryLockExclusive } from "../../sys/mod.ts";
 import { type Claim, HeldClaim, type InstanceOrigin } from "./held_claim.ts";
 import { type NameOwner, ownerOf, ownersOf } from "./name_owners.ts";
 import { runDirectory } from "../home_paths.ts";
@@ -111,13 +110,10 @@ async function take(id: InstanceId, origin?: InstanceOrigin, pid = process.pid):
   const instance = formatInstanceId(id);
   const paths = namePaths(runDirectory(), instance);
   const lockFd = await lock(id, paths.lock);
-  try {
+  closingOnFailure(lockFd, () => {
     signLock(lockFd, { pid, ...origin, transports: TRANSPORTS_OFFERED, stages: true });
     removeSocket(paths.socket);
-  } catch (error) {
-    closeSync(lockFd);
-    throw error;
-  }
+  });
   return new HeldClaim(id, paths, lockFd, "owned", origin);
 }
 

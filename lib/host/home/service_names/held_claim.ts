@@ -1,5 +1,5 @@
 import { closeSync, existsSync, fstatSync } from "node:fs";
-import { unlessReadOnly } from "../../sys/mod.ts";
+import { closingOnFailure, unlessReadOnly } from "../../sys/mod.ts";
 import { homeIdentity, runDirectory } from "../home_paths.ts";
 import { formatInstanceId, type InstanceId } from "./instance_id.ts";
 import {
@@ -125,13 +125,8 @@ export class HeldClaim implements Claim {
     runDirectory();
     const lockFd = openLocked(this.paths.lock, "create");
     if (typeof lockFd !== "number") return false;
-    try {
-      signLock(lockFd, readRecord(this.#lockFd) ?? { pid: process.pid });
-    } catch (error) {
-      // Close the new lock, which would otherwise look like another process's lock.
-      closeSync(lockFd);
-      throw error;
-    }
+    // On failure, close the new lock, which would otherwise look like another process's lock.
+    closingOnFailure(lockFd, () => signLock(lockFd, readRecord(this.#lockFd) ?? { pid: process.pid }));
     closeSync(this.#lockFd);
     this.#lockFd = lockFd;
     this.ownership = "owned";

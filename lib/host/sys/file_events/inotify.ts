@@ -64,24 +64,17 @@ export class Inotify implements Disposable {
 
   /** Watches a folder and returns the watch descriptor. Throws RESOURCE_EXHAUSTED at the system's limit. */
   add(folder: string, events: number = CHANGES): number {
-    const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${folder}\0`), events | IN_ONLYDIR);
-    if (watch < 0) throw lastError("watching a folder (see fs.inotify.max_user_watches)", this.#libc.errno());
-    return watch;
+    return this.#watch("folder", folder, events | IN_ONLYDIR);
   }
 
   /** Watches the writes to an open file, under any of its names. Otherwise like `add`. */
   addWrites(fd: number): number {
-    const watch = this.#libc.inotify_add_watch(this.#fd, Buffer.from(`/proc/self/fd/${fd}\0`), IN.MODIFY);
-    if (watch < 0) throw lastError("watching a file (see fs.inotify.max_user_watches)", this.#libc.errno());
-    return watch;
+    return this.#watch("file", `/proc/self/fd/${fd}`, IN.MODIFY);
   }
 
   /** Watches a file until its next change under any name, which includes a new hard link. Otherwise like `add`. */
   addInode(path: string): number {
-    const mask = (IN.MODIFY | IN.ATTRIB | IN.CLOSE_WRITE | IN_DONT_FOLLOW) + IN_ONESHOT;
-    const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${path}\0`), mask);
-    if (watch < 0) throw lastError("watching a file (see fs.inotify.max_user_watches)", this.#libc.errno());
-    return watch;
+    return this.#watch("file", path, (IN.MODIFY | IN.ATTRIB | IN.CLOSE_WRITE | IN_DONT_FOLLOW) + IN_ONESHOT);
   }
 
   /** Blocks until an event is waiting, for at most `timeoutMs`. */
@@ -117,5 +110,11 @@ export class Inotify implements Disposable {
   [Symbol.dispose](): void {
     if (this.#fd >= 0) closeSync(this.#fd);
     this.#fd = -1;
+  }
+
+  #watch(kind: "folder" | "file", path: string, mask: number): number {
+    const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${path}\0`), mask);
+    if (watch < 0) throw lastError(`watching a ${kind} (see fs.inotify.max_user_watches)`, this.#libc.errno());
+    return watch;
   }
 }

@@ -1,9 +1,10 @@
-import { closeSync, openSync, unlinkSync, writeSync } from "node:fs";
+import { openSync, unlinkSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isMarkedAsSandboxed } from "../confinement/sandbox_mark.ts";
 import { newMemfd } from "../memory/memfd.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
+import { closingOnFailure } from "./owned_file.ts";
 
 /** The name that `/proc` shows for a file from `anonymousFile`, to distinguish it from shared memory. */
 const LABEL = "cell-text";
@@ -15,15 +16,10 @@ const OWNER_READS_AND_WRITES = 0o600;
  */
 export function anonymousFile(text: string | Uint8Array): number {
   const fd = currentPlatform().memory.kinds.includes("memfd") ? memoryFile() : unlinkedFile();
-  try {
-    // A positioned write leaves the offset at 0, for platforms where /dev/fd shares the offset.
-    const bytes = Buffer.from(text);
-    writeSync(fd, bytes, 0, bytes.length, 0);
-    return fd;
-  } catch (error) {
-    closeSync(fd);
-    throw error;
-  }
+  const bytes = Buffer.from(text);
+  // A positioned write leaves the offset at 0, for platforms where /dev/fd shares the offset.
+  closingOnFailure(fd, () => writeSync(fd, bytes, 0, bytes.length, 0));
+  return fd;
 }
 
 /** The sandbox of a lent service refuses a memfd, whose size nothing bounds. Its /tmp is private, and in memory. */

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { orElse } from "../../../base/mod.ts";
+import { orElse, tolerating } from "../../../base/mod.ts";
 
 /** The text of a file; undefined if it cannot be read for any reason. Files of /proc come and go, or are another user's. */
 export function textIfReadable(path: string, encoding: BufferEncoding = "utf8"): string | undefined {
@@ -9,6 +9,11 @@ export function textIfReadable(path: string, encoding: BufferEncoding = "utf8"):
 /** The names in a folder; none if it cannot be read for any reason. */
 export function namesIfReadable(folder: string): string[] {
   return orElse(() => readdirSync(folder), []);
+}
+
+/** The names in a folder; none if it is missing. Throws if it cannot be read for another reason. */
+export function namesIfPresent(folder: string): string[] {
+  return tolerating(["ENOENT"], () => readdirSync(folder)) ?? [];
 }
 
 /** Parses a JSON file and converts it with `read`. Undefined if the file is missing or damaged, or if `read` throws. */

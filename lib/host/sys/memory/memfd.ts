@@ -1,6 +1,7 @@
-import { closeSync, fchmodSync, ftruncateSync, openSync, readlinkSync, statSync } from "node:fs";
-import { errorCode, orElse } from "../../../base/mod.ts";
+import { fchmodSync, ftruncateSync, openSync, readlinkSync, statSync } from "node:fs";
+import { errorCode, orElse, orThrow } from "../../../base/mod.ts";
 import { attempt, errnoName, lastError } from "../ffi/errno.ts";
+import { closingOnFailure } from "../files/owned_file.ts";
 import { MappedMemory, type SharedMemory } from "./mapped_memory.ts";
 import { memoryFunctions } from "./libc_bindings.ts";
 import type { Credentials } from "../sockets/peer_credentials.ts";
@@ -32,7 +33,7 @@ const OTHER_NAMESPACE = "one in another (a sandbox or container): update the cli
  */
 export function createMemfd(byteCount: number, label = SHARED_LABEL): SharedMemory {
   const fd = newMemfd(label);
-  return orClose(fd, () => {
+  return closingOnFailure(fd, () => {
     const what = `creating ${byteCount} bytes of shared memory`;
     attempt(what, () => fchmodSync(fd, OWNER_READS_AND_WRITES));
     attempt(what, () => ftruncateSync(fd, byteCount));
@@ -70,7 +71,7 @@ export function canOpenMemfdOf({ pid }: Credentials): boolean {
 }
 
 function mapVerified(fd: number, handleFd: number, byteCount: number, what: string): SharedMemory {
-  return orClose(fd, () => {
+  return closingOnFailure(fd, () => {
     verifyOpen(fd, byteCount, what);
     if (!isSizeSealed(fd)) throw refusal(what, "a memfd whose size is sealed", "one that can be cut off");
     return new MappedMemory({ handle: { fd: handleFd }, fd, byteCount, keepsFile: true });
@@ -90,22 +91,11 @@ export function newMemfd(label: string): number {
 
 /** Runs a system call on the peer's files, and reports a failure as the peer's fault. */
 function reach<T>(what: string, systemCall: () => T): T {
-  try {
-    return systemCall();
-  } catch (error) {
+  return orThrow(systemCall, (error) => {
     const name = errorCode(error) ?? String(error);
     const isForbidden = name === "EACCES" || name === "EPERM";
-    throw refusal(what, "a file that can be opened", name, isForbidden ? "PERMISSION_DENIED" : "FAILED_PRECONDITION");
-  }
-}
-
-function orClose<T>(fd: number, use: () => T): T {
-  try {
-    return use();
-  } catch (error) {
-    closeSync(fd);
-    throw error;
-  }
+    return refusal(what, "a file that can be opened", name, isForbidden ? "PERMISSION_DENIED" : "FAILED_PRECONDITION");
+  });
 }
 
 /**

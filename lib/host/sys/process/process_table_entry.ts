@@ -51,3 +51,15 @@ export function processEntry(pid: number): ProcessEntry | undefined {
     pageFaults: Number(field(10)) + Number(field(12)),
   };
 }
+
+/** Identifies a process by pid and start time, because pids are reused. */
+export interface ProcessIdentity {
+  readonly pid: number;
+  /** See `ProcessEntry`; undefined where there is no table of processes. */
+  readonly startTicks: number | undefined;
+}
+
+/** The process that has a pid now. */
+export function identityOf(pid: number): ProcessIdentity {
+  return { pid, startTicks: processEntry(pid)?.startTicks };
+}

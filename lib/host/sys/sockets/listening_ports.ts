@@ -63,7 +63,7 @@ export function mentionsPort(text: string, port: number): boolean {
 
 /** Returns the inodes of a process's open sockets; empty if its descriptors cannot be read. */
 export function socketsOf(pid: number): string[] {
-  return namesIfReadable(`/proc/${pid}/fd`).flatMap((fd) => {
-    return orElse(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [], []);
-  });
+  return namesIfReadable(`/proc/${pid}/fd`).flatMap((fd) =>
+    orElse(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [], [])
+  );
 }
