@@ -1,8 +1,13 @@
 /** The demands on the start of a new release that follow from how the running one has behaved. */
-import { toCellError } from "../base/mod.ts";
+import { answerWithin, SECOND, toCellError } from "../base/mod.ts";
+import { ownersOf } from "../host/home/mod.ts";
+import { dialUnix } from "../net/mod.ts";
 import { dataSettings, type Package, programSettings } from "../package/mod.ts";
-import { predecessorReport } from "./predecessor_report.ts";
+import { createClient } from "../rpc/mod.ts";
+import { type ProgramReport, programReportIn } from "../service/proxy_protocol/mod.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
+
+const ANSWER_MS_MAX = 2 * SECOND;
 
 /**
  * Whether a new release with `[cell.data]` is given up early if it keeps answering its health check with 404 or 500.
@@ -38,4 +43,16 @@ export async function mustListen(
     );
   });
   return report?.servesPeers === true;
+}
+
+/** The report of an instance of an earlier release on this node; undefined without one. Throws if it cannot be asked. */
+async function predecessorReport({ service, release }: WorkerArguments): Promise<ProgramReport | undefined> {
+  const running = ownersOf(service).find((owner) => (owner.release ?? Infinity) < release);
+  if (running === undefined) return undefined;
+  const client = createClient(await dialUnix(running.socket));
+  try {
+    return programReportIn(await answerWithin(client.hello(), ANSWER_MS_MAX));
+  } finally {
+    void client.close();
+  }
 }

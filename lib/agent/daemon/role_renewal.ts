@@ -1,4 +1,5 @@
 import { answerWithin, holdsWithin, MS, SECOND } from "../../base/mod.ts";
+import type { Fleet, Plan } from "../../fleet/mod.ts";
 import type { GatewaySettings } from "../../host/home/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
@@ -7,7 +8,6 @@ import { type LocalServices, runsOtherProgram } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
 import type { Part } from "./lifecycle.ts";
-import { hasPendingTakeover, leasedPlans } from "./pending_takeover.ts";
 
 /** How long a new agent waits for a service whose lease has lapsed. Callers give up after the same time. */
 const LAPSED_RESTART_MS_MAX = 30 * SECOND;
@@ -78,4 +78,24 @@ export class RoleRenewal implements Part {
     );
     await answerWithin(Promise.allSettled(syncs), this.local.isEnding ? 0 : HELD_WRITES_MS_MAX);
   }
+}
+
+/** Returns the plans of the cluster's `exactly-one` services that should be running. */
+function leasedPlans({ view }: Fleet): Plan[] {
+  if (view === undefined) return [];
+  return view.names().flatMap((name) => view.plan(name) ?? [])
+    .filter(({ size, releases }) => size.keep === "exactly-one" && !size.isStopped && releases.length > 0);
+}
+
+/**
+ * Whether a node is about to get a service's lease from the store. A service does not count if it has failed, if no
+ * node can take it, or if it has its lease and only needs to start.
+ */
+function hasPendingTakeover(fleet: Fleet): boolean {
+  const { view } = fleet;
+  if (view === undefined || view.isInMinority) return false;
+  return leasedPlans(fleet).some((plan) =>
+    !plan.reports.values().some(({ isFresh, status }) => isFresh && (status.hasLease || status.up > 0)) &&
+    view.report(plan).service.holders.some(({ state }) => state === "waiting" || state === "starting")
+  );
 }

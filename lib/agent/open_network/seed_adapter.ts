@@ -7,14 +7,8 @@ import type { LocalServices } from "../services/mod.ts";
 /** How often an agent that does not seed looks for a reason to. Commands and callers leave it as a file. */
 const CHECK_EVERY_MS = 3 * SECOND;
 
-/** The dependencies of `startSeeding`. */
-export interface SeedAdapterOptions {
-  readonly local: LocalServices;
-  log(line: string): void;
-}
-
 /** Loads and starts the seeder once this machine has something to seed. */
-export function startSeeding({ local, log }: SeedAdapterOptions): Disposable {
+export function startSeeding(local: LocalServices, log: (line: string) => void): Disposable {
   let seeder: Promise<Seeder | void> | undefined;
   // A damaged node.toml turns seeding off; `cell health` reports the damage.
   const isSet = (): boolean => orElse(() => readNodeFile(nodeFile())?.registry?.isSeed === true, false);

@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { addVisitorRoute } from "../../host/sys/namespaces/mod.ts";
 import { DELAYED_START_VARIABLE } from "../../service/agent_api/mod.ts";
 import { logFailure, orElse, succeeds } from "../../base/mod.ts";
 import {
@@ -13,13 +14,12 @@ import {
 } from "../../host/sandbox/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, socketFile } from "../../host/home/mod.ts";
 import { RelayedLog } from "../../host/logs/mod.ts";
-import { QUIET_ALLOCATOR, withLowPorts } from "../../host/sys/mod.ts";
-import { roleOf } from "../../package/mod.ts";
+import { effectiveUserId, QUIET_ALLOCATOR, withLowPorts } from "../../host/sys/mod.ts";
+import { packageManifest, programSettings, roleOf } from "../../package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
-import { routeVisitorsOf } from "./visitor_route.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { lentEnvironment, workerEnvironment } from "./worker_environment.ts";
 import { workerVariables } from "./image_sandbox.ts";
@@ -231,4 +231,14 @@ export function makeExpendable(pid: number): void {
 /** Opens an instance's log. Returns undefined on failure, because a full disk must not keep a service from running. */
 function openLog(instance: string): number | undefined {
   return orElse(() => openSync(join(logsDirectory(), `${instance}.log`), "a", LOG_MODE), undefined);
+}
+
+/**
+ * Under root, gives the machine the visitors' address before a program with `[cell.ports]` starts. The unit of
+ * `cell setup` does that for a normal user, and an image has the address in its own network.
+ */
+function routeVisitorsOf(sha256: string): void {
+  if (process.platform !== "linux" || effectiveUserId() !== 0) return;
+  const { ports, image } = programSettings(packageManifest(sha256));
+  if (ports !== undefined && image === undefined) addVisitorRoute();
 }

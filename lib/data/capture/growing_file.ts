@@ -1,16 +1,19 @@
 import { fstatSync } from "node:fs";
 import { MIB } from "../../base/mod.ts";
+import { type ByteRange, lockOn } from "../../host/sys/file_events/mod.ts";
 import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { databaseOf } from "../watch/mod.ts";
 import { readAt } from "./confined_folder.ts";
-import { HEADER } from "./database_file.ts";
+import { HEADER, RESERVED_LOCK } from "./database_file.ts";
 import type { FileAccess } from "./file_access.ts";
 import { type Contents, FileImage } from "./file_image.ts";
-import { isInFirstTransaction } from "./first_transaction.ts";
 import type { Steps } from "./steps.ts";
 import type { WriterState } from "./writer_state.ts";
 
 /** Up to this size, a comparison takes no longer than listing the program's descriptors. */
 const CHEAP_BYTES = MIB;
+/** SQLite never locks this byte, unlike a program that locks a whole file. */
+const FIRST_BYTE: ByteRange = [0, 1];
 
 /** The contents of an empty file. */
 export const EMPTY: Contents = { size: 0, blockBytes: PLAIN_BLOCK_BYTES, hashes: new BigUint64Array(0) };
@@ -129,4 +132,19 @@ export class GrowingFile {
       yield;
     }
   }
+}
+
+/**
+ * Whether a file is a new database in its first transaction, or the journal of one. SQLite writes the header only at the
+ * commit, so both look like plain files until then, although they hold no data yet.
+ */
+function isInFirstTransaction(file: FileAccess): boolean {
+  const database = databaseOf(file.path);
+  if (database === undefined) return isUncommitted(file.fd());
+  return file.context.folder.withFile(database, isUncommitted) ?? false;
+}
+
+function isUncommitted(fd: number): boolean {
+  return lockOn(fd, RESERVED_LOCK) === "exclusive" && lockOn(fd, FIRST_BYTE) === undefined &&
+    readAt(fd, 0, HEADER.length).every((byte) => byte === 0);
 }

@@ -4,7 +4,6 @@ import {
   fstatSync,
   mkdirSync,
   openSync,
-  readdirSync,
   readSync,
   renameSync,
   rmSync,
@@ -14,7 +13,7 @@ import {
 } from "node:fs";
 import { assert, tolerating } from "../../base/mod.ts";
 import type { FileCall } from "../../host/sys/file_calls/mod.ts";
-import { bootMs, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
+import { bootMs, namesIfPresent, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { WRITE_LOGS } from "../watch/mod.ts";
 import { hasExited } from "./thread_exit.ts";
 
@@ -64,7 +63,7 @@ function createWriteLog(folder: string): number {
 export function interceptedSinceMs(folder: string): number {
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
   let sinceMs = Infinity;
-  for (const name of tolerating(["ENOENT"], () => readdirSync(`${folder}/${WRITE_LOGS}`)) ?? []) {
+  for (const name of namesIfPresent(`${folder}/${WRITE_LOGS}`)) {
     if (!name.endsWith(LOG_SUFFIX)) continue;
     const fd = tolerating(["ENOENT", "EACCES", "ELOOP"], () => openSync(`${folder}/${WRITE_LOGS}/${name}`, flags));
     if (fd === undefined) continue;

@@ -1,11 +1,6 @@
+import type { CopyHint } from "../../fleet/core/mod.ts";
 import type { Follower } from "./follower.ts";
 import type { CopyState } from "./owner_record.ts";
-
-/** A copy's state as gossiped for placement. It may be outdated, so it never decides ownership. */
-export interface Hint {
-  readonly epoch: number;
-  readonly state: "owner" | "ready" | "behind" | "detached";
-}
 
 /** The parts of a `Replica` from which its hint follows. */
 export interface HintFacts {
@@ -16,8 +11,8 @@ export interface HintFacts {
   readonly judgedId: string | undefined;
 }
 
-/** Returns the hint for a copy. */
-export function hintOf({ id, role, epoch }: CopyState, { follower, isFull, problem, judgedId }: HintFacts): Hint {
+/** Returns a copy's state as gossiped for placement. It may be outdated, so it never decides ownership. */
+export function hintOf({ id, role, epoch }: CopyState, { follower, isFull, problem, judgedId }: HintFacts): CopyHint {
   if (role === "detached") return { epoch, state: role };
   // A full disk must not attract the service from a live owner. Without an owner, even such a copy may take over.
   if (isFull && follower.hasOwner) return { epoch, state: "behind" };

@@ -1,5 +1,5 @@
 import { CellError, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import type { Exemption } from "../../fleet/core/mod.ts";
+import type { CopyHint, Exemption } from "../../fleet/core/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import {
   type Claim,
@@ -12,7 +12,7 @@ import {
   reservedClaim,
 } from "./claim.ts";
 import { CopyCheck } from "./copy_check.ts";
-import { type Hint, hintOf } from "./copy_hint.ts";
+import { hintOf } from "./copy_hint.ts";
 import { SYNC_MS_MAX } from "./copy_link.ts";
 import { dropExemption, retireIfReset } from "./disk_reset.ts";
 import { Follower } from "./follower.ts";
@@ -135,7 +135,7 @@ export class Replica {
     return this.#stored === undefined || this.#askedWithFence !== fence();
   }
 
-  get hint(): Hint | undefined {
+  get hint(): CopyHint | undefined {
     const { follower, problem, ports: { disk: { state } } } = this;
     return state && hintOf(state, { follower, problem, isFull: this.#fullDisk.isFull, judgedId: this.#judgedId });
   }

@@ -1,8 +1,10 @@
 import { CellError, orElse, parseRetryAfterMs, SECOND } from "../../base/mod.ts";
 import { DOCKER_HUB, fieldsOf, itemsOf, parseDocument, quoted, type RegistryReference } from "../format/mod.ts";
-import { parseChallenges } from "./challenge.ts";
 import { collectDocument } from "./image_source.ts";
 import { isOnLoopback, referredUrl, type RegistryRequest, send } from "./registry_http.ts";
+
+/** A scheme, or a parameter with its quoted or plain value. */
+const WORD = /([\w-]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,]*)))?/g;
 
 /** The requests to one repository of a registry, with their login. */
 export class RegistrySession {
@@ -107,4 +109,16 @@ async function explanationIn(response: Response): Promise<string> {
     return fieldsOf(first, "errors")["message"];
   }, undefined);
   return message === undefined ? "" : ` (${quoted(message)})`;
+}
+
+/** The parameters of each scheme in a `WWW-Authenticate` header (RFC 9110, 11.6.1). All names are in lower case. */
+function parseChallenges(header: string): Map<string, Map<string, string>> {
+  const challenges = new Map<string, Map<string, string>>();
+  let parameters = new Map<string, string>();
+  for (const [, name = "", inQuotes, plain] of header.matchAll(WORD)) {
+    const value = inQuotes?.replace(/\\(.)/g, "$1") ?? plain;
+    if (value === undefined) challenges.set(name.toLowerCase(), parameters = new Map());
+    else parameters.set(name.toLowerCase(), value);
+  }
+  return challenges;
 }

@@ -12,10 +12,11 @@ import {
   type Variables,
 } from "../../../data/backup/mod.ts";
 import { removeTree } from "../../../data/changes/mod.ts";
-import { SealKey, takeBackupGrants } from "../../../fleet/artifacts/mod.ts";
+import { openSettingsIn, SealKey, takeBackupGrants } from "../../../fleet/artifacts/mod.ts";
 import { home, storeSnapshotFile } from "../../../host/home/mod.ts";
 import { syncPath } from "../../../host/sys/mod.ts";
-import { checkBackup, RESTORED_SNAPSHOT, unpackBackup } from "../../home/mod.ts";
+import { dataSettings, verifiedPackage } from "../../../package/mod.ts";
+import { checkBackup, RESTORED_SNAPSHOT, stateIn, unpackBackup } from "../../home/mod.ts";
 import {
   ClusterKey,
   dataFolder,
@@ -26,7 +27,6 @@ import {
   secretOfFolder,
   type State,
 } from "../place/mod.ts";
-import { ownBackupOf } from "./own_backups.ts";
 import type { PlannedService, RestorePlan } from "../restore_plan.ts";
 
 const NAMED_FILES_MAX = 3;
@@ -172,4 +172,20 @@ function withEarlierTime(error: unknown, { timeMs, sequence }: ListedState): unk
 
 function aboutData(service: string, error: unknown): unknown {
   return error instanceof CellError ? amended(error, { message: `the data of ${service}: ${error.message}` }) : error;
+}
+
+/**
+ * Opens the `backup` of a service with the key and credentials among its secrets. `stage` is laid out like a home. Throws
+ * FAILED_PRECONDITION if it lacks them.
+ */
+async function ownBackupOf({ name, release }: SavedService, stage: string): Promise<Repository> {
+  const manifest = release && verifiedPackage(join(stage, "packages", release.package), release.package);
+  const place = manifest && dataSettings(manifest)?.backup;
+  if (release === undefined || place === undefined) {
+    throw new CellError("FAILED_PRECONDITION", "the backup lacks its release, which names the place of its own backup");
+  }
+  const env = stateIn(stage).find((deployed) => deployed.name === name)?.releases.at(-1)?.env;
+  const key = SealKey.load(join(stage, "keys"));
+  const opened = release.settings === null ? {} : openSettingsIn(join(stage, "sealed"), key, name, release.settings);
+  return await Repository.open(place, { ...env, ...opened });
 }
