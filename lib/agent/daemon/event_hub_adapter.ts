@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { logFailure, SECOND } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { type Fleet, obeys } from "../../fleet/mod.ts";
+import { type Fleet, isPinned, obeys } from "../../fleet/mod.ts";
 import type {
   BundledEvents,
   DeadLetterFindings,
@@ -202,9 +202,12 @@ export class EventHubAdapter {
     if (fleet.view === undefined) return fleet.releaseArtifacts() === undefined ? "unplaced" : "not kept";
     const plan = fleet.plan(service);
     if (plan === undefined || plan.releases.length === 0) return "not kept";
-    if (packages.includes(plan.releases[0]!.package)) return "unchanged";
     // The fleet learns of a removal a moment after the handlers are gone.
-    const holders = [...plan.reports].filter(([id]) => members.has(id) || id === fleet.view!.self.id);
+    const isMember = (id: string): boolean => members.has(id) || id === fleet.view!.self.id;
+    // No other node takes the handlers of a pinned service over.
+    if (isPinned(plan.size) && !plan.size.pinned.some(({ node }) => isMember(node))) return "not kept";
+    if (packages.includes(plan.releases[0]!.package)) return "unchanged";
+    const holders = [...plan.reports].filter(([id]) => isMember(id));
     if (holders.some(([, { status }]) => status.up > 0)) return "running";
     return holders.some(([, { status }]) => status.isHeld) ? "placed" : "unplaced";
   }
