@@ -8,7 +8,6 @@ import type { KeyObject, X509Certificate } from "node:crypto";
 /** A socket address in the runtime's form. */
 export interface QuicAddress {
   readonly address: string;
-  readonly family: "ipv4" | "ipv6";
   readonly port: number;
 }
 
@@ -79,8 +78,6 @@ export interface QuicEndpoint {
   readonly closed: Promise<void>;
   /** Stops accepting connections, and closes after the last one has ended. */
   close(): Promise<void>;
-  /** Ends all of its connections. */
-  destroy(error?: Error): Promise<void>;
 }
 
 /** The options for creating an endpoint. */

@@ -170,14 +170,12 @@ class PortListener implements TlsListener, InboundOwner {
   }
 
   private bindPath(path: string): Bun.UnixSocketListener<InboundHandshake | undefined> {
-    const bindable = socketPath(path);
+    using bindable = socketPath(path);
     try {
       rmSync(path, { force: true });
       return Bun.listen({ unix: bindable.path, socket: this.events() });
     } catch (error) {
       throw networkError(`listening at ${path}`, error);
-    } finally {
-      bindable.release();
     }
   }
 

@@ -71,10 +71,6 @@ export function wakeListenerAt(path: string): boolean {
 }
 
 function withShortPath<T>(path: string, use: (path: string) => T): T {
-  const short = socketPath(path);
-  try {
-    return use(short.path);
-  } finally {
-    short.release();
-  }
+  using short = socketPath(path);
+  return use(short.path);
 }

@@ -31,7 +31,7 @@ export async function dialNodeSocket(path: string, pid: number): Promise<StreamL
       await new Promise((resolve, reject) => socket.once("connect", resolve).once("error", reject));
       return nodeSocketLink(socket, { kind: "process", uid, pid });
     } finally {
-      reachable.release();
+      reachable[Symbol.dispose](); // Node.js before 20.4 cannot run `using`.
     }
   });
 }

@@ -12,11 +12,9 @@ const PATH_BYTES_MAX = process.platform === "linux" ? 107 : 103;
 /** How a path that is too long gets a short name. */
 export type Shortening = "descriptor" | "symlink";
 
-/** A path to a socket that is short enough for `sockaddr_un`. */
-export interface SocketPath {
+/** A path to a socket that fits `sockaddr_un`. Disposal removes the short alias; the file at the real path stays. */
+export interface SocketPath extends Disposable {
   readonly path: string;
-  /** Removes the short alias. The file at the real path stays. */
-  release(): void;
 }
 
 /**
@@ -27,10 +25,10 @@ export function socketPath(
   path: string,
   shortening: Shortening = process.platform === "linux" ? "descriptor" : "symlink",
 ): SocketPath {
-  if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return { path, release: () => {} };
+  if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return { path, [Symbol.dispose]: () => {} };
   const shortened = shortening === "descriptor" ? throughDescriptor(path) : throughSymlink(path);
   if (Buffer.byteLength(shortened.path) <= PATH_BYTES_MAX) return shortened;
-  shortened.release();
+  shortened[Symbol.dispose]();
   throw new CellError(
     "INVALID_ARGUMENT",
     `the socket's file name ${basename(path)} is too long: its folder may be of any length, the name may not`,
@@ -39,11 +37,11 @@ export function socketPath(
 
 function throughDescriptor(path: string): SocketPath {
   const fd = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
-  return { path: `/proc/self/fd/${fd}/${basename(path)}`, release: () => closeSync(fd) };
+  return { path: `/proc/self/fd/${fd}/${basename(path)}`, [Symbol.dispose]: () => closeSync(fd) };
 }
 
 function throughSymlink(path: string): SocketPath {
   const folder = mkdtempSync(join(tmpdir(), "cell-"));
   symlinkSync(resolve(dirname(path)), join(folder, "d"));
-  return { path: join(folder, "d", basename(path)), release: () => rmSync(folder, { recursive: true }) };
+  return { path: join(folder, "d", basename(path)), [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
 }

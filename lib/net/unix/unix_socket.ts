@@ -51,24 +51,20 @@ const EVENTS: Bun.SocketHandler<StreamLink<LocalPeer> | undefined> = {
 export async function listenUnix(path: string, options: ListenUnixOptions): Promise<Listener> {
   const temporary = join(dirname(path), `.${basename(path)}.${process.pid}`);
   const { listener, inode } = await attempt("listening at", path, () => {
-    const bindable = socketPath(temporary, options.shortening);
+    using bindable = socketPath(temporary, options.shortening);
+    rmSync(temporary, { force: true });
+    const listener = Bun.listen<StreamLink<LocalPeer> | undefined>({
+      unix: bindable.path,
+      data: undefined,
+      socket: { ...EVENTS, open: (socket) => accept(socket, path, options) },
+    });
     try {
-      rmSync(temporary, { force: true });
-      const listener = Bun.listen<StreamLink<LocalPeer> | undefined>({
-        unix: bindable.path,
-        data: undefined,
-        socket: { ...EVENTS, open: (socket) => accept(socket, path, options) },
-      });
-      try {
-        chmodSync(temporary, 0o600);
-        renameSync(temporary, path);
-        return { listener, inode: lstatSync(path).ino };
-      } catch (error) {
-        listener.stop();
-        throw error;
-      }
-    } finally {
-      bindable.release();
+      chmodSync(temporary, 0o600);
+      renameSync(temporary, path);
+      return { listener, inode: lstatSync(path).ino };
+    } catch (error) {
+      listener.stop();
+      throw error;
     }
   });
   return {
@@ -89,16 +85,12 @@ export async function listenUnix(path: string, options: ListenUnixOptions): Prom
  */
 export async function dialUnix(path: string, options: DialUnixOptions = {}): Promise<StreamLink<LocalPeer>> {
   const socket = await attempt("connecting to", path, async () => {
-    const reachable = socketPath(path, options.shortening);
-    try {
-      return await Bun.connect<StreamLink<LocalPeer> | undefined>({
-        unix: reachable.path,
-        data: undefined,
-        socket: EVENTS,
-      });
-    } finally {
-      reachable.release();
-    }
+    using reachable = socketPath(path, options.shortening);
+    return await Bun.connect<StreamLink<LocalPeer> | undefined>({
+      unix: reachable.path,
+      data: undefined,
+      socket: EVENTS,
+    });
   });
   const peer = credentialsOf(socket);
   const own = effectiveUserId();
