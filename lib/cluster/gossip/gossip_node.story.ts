@@ -150,10 +150,8 @@ test("a node whose key was copied to another process is reported", async () => {
   expect(nodes.map((node) => node.gossip.copiedKey?.node)).toContain(gossip.id);
 });
 
-test("the usual port is given up for another where it is taken, one that was asked for is not", async () => {
-  const usual = await cluster.start("n0", { port: undefined });
-  const other = await cluster.start("n1", { port: undefined });
-  expect(other.gossip.port).not.toBe(usual.gossip.port);
+test("a port that is taken fails the start", async () => {
+  const other = await cluster.start("n1");
   await expect(cluster.start("n2", { port: other.gossip.port })).rejects.toThrow(
     `listening for gossip at UDP 127.0.0.1:${other.gossip.port}: EADDRINUSE`,
   );

@@ -23,20 +23,11 @@ import { DatagramKind, type Refusal } from "./encryption/mod.ts";
 import { parseAddress, type SocketAddress } from "./transport/socket_address.ts";
 import { StreamClient } from "./push_pull/stream_client.ts";
 import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";
-import { openGossipSocket, type UdpSocket } from "./transport/udp_socket.ts";
+import { UdpSocket } from "./transport/udp_socket.ts";
 import { encodeHello } from "./bootstrap/hello_payload.ts";
 
 /** The maximum time that `leave` spends announcing this node's departure. */
 const LEAVE_MS_MAX = 3 * SECOND;
-
-/** Gossip counters since the node started. */
-export interface GossipStats {
-  readonly membership: MembershipStats;
-  /** The number of rejected datagrams, by reason. */
-  readonly refusals: Readonly<Record<Refusal, number>>;
-  /** The number of state exchanges that this node initiated. */
-  readonly exchanges: number;
-}
 
 /** Runs the gossip protocol for this node. It drives the rest of this module from one UDP socket and one timer. */
 export class GossipNode {
@@ -116,8 +107,9 @@ export class GossipNode {
     const onDatagram = (datagram: Uint8Array, from: string) => {
       if (node !== undefined) node.#onDatagram(datagram, from);
     };
-    const socket = await openGossipSocket(options.port, {
+    const socket = await UdpSocket.open({
       host: options.host,
+      port: options.port,
       publicHost: options.facts.addresses[0],
       onDatagram,
       resolver,
@@ -194,7 +186,7 @@ export class GossipNode {
     return this.#state.membership.healthScore;
   }
 
-  stats(): GossipStats {
+  stats(): { membership: MembershipStats; refusals: Readonly<Record<Refusal, number>>; exchanges: number } {
     return {
       membership: this.#state.membership.stats,
       refusals: this.#state.seal.refusals,

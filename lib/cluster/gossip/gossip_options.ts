@@ -107,8 +107,8 @@ export interface GossipOptions {
   readonly waitsForKeys?: boolean;
   /** The IP address to listen at. @default "::", which is all, of IPv4 too */
   readonly host?: string;
-  /** The UDP port; 0 lets the kernel choose. @default 9044, or an ephemeral port if that is taken */
-  readonly port?: number | undefined;
+  /** The UDP port; 0 lets the kernel choose. */
+  readonly port: number;
   /** The configured gossip addresses to dial, as HOST:PORT or HOST:PORT/NODEPORT. @default [] */
   readonly seeds?: readonly string[];
   /** The contacts from the last `onContacts`, or from a join answer. @default [] */
@@ -131,7 +131,7 @@ export interface GossipOptions {
   readonly random?: () => number;
 }
 
-/** `GossipOptions` with all defaults filled in, except `port`. */
+/** `GossipOptions` with all defaults filled in. */
 export type ValidGossipOptions = GossipOptions & typeof GOSSIP_DEFAULTS;
 
 /** The defaults of `GossipOptions`. */
@@ -157,7 +157,7 @@ export const GOSSIP_DEFAULTS = {
  */
 export function validateGossip(options: GossipOptions): ValidGossipOptions {
   const { port } = options;
-  if (port !== undefined && !(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) {
+  if (!(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) {
     throw optionError("gossip option port", `0 to ${PORT_MAX}`, port);
   }
   return { ...GOSSIP_DEFAULTS, ...options } as ValidGossipOptions;

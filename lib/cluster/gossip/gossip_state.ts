@@ -259,24 +259,8 @@ export class GossipState implements ExchangeState {
     this.#revocationHandler.take(bytes, this.options.clocks.wallMs());
   }
 
-  membershipDigest(): Uint8Array {
-    return this.membership.digest();
-  }
-
-  membershipState(): Uint8Array {
-    return this.membership.state();
-  }
-
   takeMembership(state: Uint8Array): void {
     this.apply(this.membership.merge(state, this.options.clocks.steadyMs()));
-  }
-
-  catalogDigest(): Uint8Array {
-    return this.catalog.digest();
-  }
-
-  catalogDiff(message: Uint8Array): Uint8Array {
-    return this.catalog.diff(message);
   }
 
   catalogHasMore(message: Uint8Array): boolean {
@@ -333,7 +317,7 @@ export class GossipState implements ExchangeState {
   #do(effect: Effect): void {
     switch (effect.kind) {
       case "send":
-        return this.driver.send(this.#addressOf(effect.member) ?? effect.to, effect.packet);
+        return this.driver.send((effect.member && this.routes.resolve(effect.member)) ?? effect.to, effect.packet);
       case "push_pull":
         return this.#withTarget(effect.with, (target) => this.driver.exchange(target));
       case "probe_stream":
@@ -361,10 +345,6 @@ export class GossipState implements ExchangeState {
             "them, and let it join as a node of its own.",
         );
     }
-  }
-
-  #addressOf(member: NodeId | undefined): string | undefined {
-    return member === undefined ? undefined : this.routes.resolve(member);
   }
 
   /** Pings members behind NAT, to keep their routers' mappings alive. */

@@ -8,10 +8,7 @@ export interface Hello {
 
 /** Encodes a hello's payload. */
 export function encodeHello({ wantsAnswer, record }: Hello): Uint8Array {
-  const payload = new Uint8Array(1 + record.length);
-  payload[0] = wantsAnswer ? ASKS_BIT : 0;
-  payload.set(record, 1);
-  return payload;
+  return Uint8Array.of(wantsAnswer ? ASKS_BIT : 0, ...record);
 }
 
 /** Decodes a hello, or returns undefined if it is malformed. Does not verify the record. */

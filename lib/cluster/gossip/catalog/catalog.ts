@@ -1,6 +1,6 @@
 import { assert, CellError } from "../../../base/mod.ts";
 import { AntiEntropy } from "./anti_entropy.ts";
-import { assertOwnEntry, type CatalogEntry, isNodeId, keyOf, type NodeId, type OwnEntry } from "./instance_entry.ts";
+import { assertOwnEntry, type CatalogEntry, keyOf, type NodeId, type OwnEntry } from "./instance_entry.ts";
 import { RecordReceiver } from "./record_receiver.ts";
 import { CatalogState } from "./catalog_state.ts";
 import { type CatalogOptions, DEFAULTS } from "./catalog_options.ts";
@@ -9,6 +9,7 @@ import type { CatalogRecord, Signer, Verifier } from "./signed_record.ts";
 import { ExpirySweep } from "./expiry_sweep.ts";
 import { parseSync } from "./sync_message.ts";
 import { CatalogCounters, type CatalogReport, type CatalogStats } from "./catalog_counters.ts";
+import { isNodeId } from "../../../net/identity/mod.ts";
 
 /** A pending broadcast. It replaces any queued broadcast with the same key. */
 export interface Item {

@@ -50,7 +50,7 @@ assert(REPORTED_MAX > REPORTS_MAX, "what was reported is known longer than until
 export class CatalogCounters {
   readonly refused = Object.fromEntries(REFUSALS.map((reason) => [reason, 0])) as Record<Refusal, number>;
   readonly #reported = new Set<string>();
-  #reports: CatalogReport[] = [];
+  readonly #reports: CatalogReport[] = [];
 
   /**
    * Queues a warning, once per owner and reason. A warning about the whole catalog is queued once, whichever owner
@@ -66,8 +66,6 @@ export class CatalogCounters {
   }
 
   takeReports(): CatalogReport[] {
-    const reports = this.#reports;
-    this.#reports = [];
-    return reports;
+    return this.#reports.splice(0);
   }
 }

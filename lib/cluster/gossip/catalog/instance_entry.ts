@@ -46,16 +46,9 @@ export const INSTANCE_LENGTH_MAX = 68;
 /** The load value of a saturated instance. */
 export const LOAD_MAX = 255;
 
-const NODE_PATTERN = /^[0-9a-f]{32}$/;
-
 /** Returns an instance's key among its node's records. It is unique, since neither name can contain "/". */
 export function keyOf(service: string, instance: string): string {
   return `${service}/${instance}`;
-}
-
-/** Reports whether `text` has the format of a node id. */
-export function isNodeId(text: string): boolean {
-  return NODE_PATTERN.test(text);
 }
 
 /**

@@ -163,10 +163,7 @@ export function isSigned({ node, bytes }: CatalogRecord, verify: Verifier): bool
 }
 
 function signedBytes(body: Uint8Array): Uint8Array {
-  const signed = new Uint8Array(SIGNED_FOR.length + body.length);
-  signed.set(SIGNED_FOR);
-  signed.set(body, SIGNED_FOR.length);
-  return signed;
+  return Buffer.concat([SIGNED_FOR, body]);
 }
 
 /**

@@ -21,6 +21,8 @@ class FakeState implements ExchangeState {
   statesGiven = 0;
   /** So many messages of the other say that they were cut. */
   moreMessages = 0;
+  readonly membership = { digest: () => this.membershipDigest(), state: () => this.membershipState() };
+  readonly catalog = { digest: () => this.catalogDigest(), diff: (message: Uint8Array) => this.catalogDiff(message) };
 
   constructor(readonly self: string, members: string[], entries: string[], readonly padding = 0) {
     this.held = [createClusterKey(1)];

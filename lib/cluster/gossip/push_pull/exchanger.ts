@@ -3,6 +3,8 @@ import type { NodeId } from "../../../net/identity/mod.ts";
 import { AnswerRateLimiter } from "./answer_rate_limiter.ts";
 import { decodeExchange, digestOf, encodeExchange, type ExchangeMessage } from "./exchange_message.ts";
 import type { ClusterKey } from "../encryption/mod.ts";
+import type { Membership } from "../membership/mod.ts";
+import type { Catalog } from "../catalog/mod.ts";
 
 /** A member list up to this size is sent unrequested, which is cheaper than an extra round. */
 const SMALL_STATE_BYTES = 4 * KIB;
@@ -11,17 +13,14 @@ const NOTHING = new Uint8Array(0);
 /** The node state that an exchange reads and updates: keys, revocations, members and the catalog. */
 export interface ExchangeState {
   readonly self: NodeId;
+  readonly membership: Pick<Membership, "digest" | "state">;
+  readonly catalog: Pick<Catalog, "digest" | "diff">;
   isRevoked(node: NodeId): boolean;
   keys(): readonly ClusterKey[];
   takeKeys(keys: readonly ClusterKey[]): void;
   revocations(): Uint8Array;
   takeRevocations(bytes: Uint8Array): void;
-  membershipDigest(): Uint8Array;
-  membershipState(): Uint8Array;
   takeMembership(state: Uint8Array): void;
-  catalogDigest(): Uint8Array;
-  /** Returns the reply to an anti-entropy message; empty if the catalogs agree. */
-  catalogDiff(message: Uint8Array): Uint8Array;
   /** Reports whether the sender truncated this anti-entropy message. */
   catalogHasMore(message: Uint8Array): boolean;
   takeCatalog(message: Uint8Array): void;
@@ -44,10 +43,10 @@ export class Exchanger {
 
   /** Returns the first request of a state exchange. */
   begin(): Uint8Array {
-    const state = this.state.membershipState();
+    const state = this.state.membership.state();
     return this.#message({
       state: state.length <= SMALL_STATE_BYTES ? state : NOTHING,
-      catalog: this.state.catalogDigest(),
+      catalog: this.state.catalog.digest(),
     });
   }
 
@@ -68,11 +67,11 @@ export class Exchanger {
     // Revoked nodes are normally refused earlier. If one gets here, it receives the revocations but no keys.
     if (this.state.isRevoked(caller)) return this.#message({ keys: [], revocations: this.state.revocations() });
     this.#take(message);
-    const isSame = Buffer.compare(message.membershipDigest, this.state.membershipDigest()) === 0;
+    const isSame = Buffer.compare(message.membershipDigest, this.state.membership.digest()) === 0;
     const wantsState = !isSame && message.state.length === 0;
     return this.#message({
       revocations: this.#revocationsFor(message),
-      state: !isSame && !wantsState ? this.state.membershipState() : NOTHING,
+      state: !isSame && !wantsState ? this.state.membership.state() : NOTHING,
       wantsState,
       catalog: wantsState ? NOTHING : this.#catalogFor(message),
     });
@@ -84,8 +83,8 @@ export class Exchanger {
     this.#take(message);
     const next = {
       revocations: this.#revocationsFor(message),
-      state: message.wantsState ? this.state.membershipState() : NOTHING,
-      catalog: message.wantsState ? this.state.catalogDigest() : this.#catalogFor(message),
+      state: message.wantsState ? this.state.membership.state() : NOTHING,
+      catalog: message.wantsState ? this.state.catalog.digest() : this.#catalogFor(message),
     };
     return Object.values(next).some((block) => block.length > 0) ? this.#message(next) : undefined;
   }
@@ -108,9 +107,9 @@ export class Exchanger {
 
   #catalogFor({ catalog }: ExchangeMessage): Uint8Array {
     if (catalog.length === 0) return NOTHING;
-    const diff = this.state.catalogDiff(catalog);
+    const diff = this.state.catalog.diff(catalog);
     // If the message was truncated, send a new digest to find what is still missing.
-    return diff.length === 0 && this.state.catalogHasMore(catalog) ? this.state.catalogDigest() : diff;
+    return diff.length === 0 && this.state.catalogHasMore(catalog) ? this.state.catalog.digest() : diff;
   }
 
   #message(blocks: Partial<ExchangeMessage>): Uint8Array {
@@ -118,7 +117,7 @@ export class Exchanger {
       sender: this.state.self,
       keys: this.state.keys(),
       revocationsDigest: digestOf(this.state.revocations()),
-      membershipDigest: this.state.membershipDigest(),
+      membershipDigest: this.state.membership.digest(),
       wantsState: false,
       revocations: NOTHING,
       state: NOTHING,

@@ -31,6 +31,7 @@ export class GossipStateHarness {
       events: { log: () => {} },
       revocations: new RevocationSet(authorityKey),
       clocks: { wallMs: clock, steadyMs: clock },
+      port,
       random: seededRandom(port),
       ...options,
     });

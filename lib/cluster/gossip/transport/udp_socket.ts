@@ -1,6 +1,5 @@
 import { CellError, errorCode, formatAddress, plainHost } from "../../../base/mod.ts";
 import { type DatagramSocket, openDatagramSocket } from "../../../net/udp/mod.ts";
-import { GOSSIP_PORT } from "../../../host/home/mod.ts";
 import type { DnsResolver } from "./dns_resolver.ts";
 import { parseAddress } from "./socket_address.ts";
 
@@ -68,22 +67,5 @@ export class UdpSocket {
 
   close(): void {
     this.socket.close();
-  }
-}
-
-/**
- * Opens the gossip socket on `port`. If that is undefined, tries the default port and then any port. Throws UNAVAILABLE
- * like `UdpSocket.open`.
- */
-export async function openGossipSocket(
-  port: number | undefined,
-  where: Omit<UdpSocketOptions, "port">,
-): Promise<UdpSocket> {
-  if (port !== undefined) return await UdpSocket.open({ ...where, port });
-  try {
-    return await UdpSocket.open({ ...where, port: GOSSIP_PORT });
-  } catch (error) {
-    if (errorCode((error as Error).cause) !== "EADDRINUSE") throw error;
-    return await UdpSocket.open({ ...where, port: 0 });
   }
 }
