@@ -8,7 +8,7 @@ import {
   RECOVERY_SEED_BYTES,
   shortId,
 } from "../../lib/net/identity/mod.ts";
-import { createFile } from "../../lib/host/sys/mod.ts";
+import { collectBytes, createFile } from "../../lib/host/sys/mod.ts";
 
 /** The maximum size of a recovery key file, far larger than a key with its comments. */
 const FILE_BYTES_MAX = 16 * KIB;
@@ -47,15 +47,12 @@ export async function readRecoveryFile(file: string | undefined): Promise<Uint8A
   }
   const what = file === "-" ? "stdin" : file;
   const unreadable = (why: string) => new CellError("INVALID_ARGUMENT", `reading the recovery key in ${what}: ${why}`);
-  let bytes = Buffer.alloc(0);
-  try {
-    for await (const chunk of (file === "-" ? Bun.stdin : Bun.file(file)).stream()) {
-      bytes = Buffer.concat([bytes, chunk]);
-      if (bytes.length > FILE_BYTES_MAX) break;
-    }
-  } catch (error) {
-    throw unreadable(errorCode(error) === "ENOENT" ? "there is no such file" : (error as Error).message);
-  }
-  if (bytes.length > FILE_BYTES_MAX) throw unreadable(`expected at most ${FILE_BYTES_MAX} bytes`);
+  const tooLong = () => new Error(`expected at most ${FILE_BYTES_MAX} bytes`);
+  const source = file === "-" ? Bun.stdin : Bun.file(file);
+  const bytes = await Promise.try(() => collectBytes(source.stream(), FILE_BYTES_MAX, tooLong)).catch(
+    (error: Error) => {
+      throw unreadable(errorCode(error) === "ENOENT" ? "there is no such file" : error.message);
+    },
+  );
   return parseRecoveryKey(decodeText(bytes, what), what);
 }

@@ -19,7 +19,7 @@
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services, stages and nodes; the labels of nodes, and conditions on them;
  *                  `isLocalName`
- *     randomness   `seededRandom`
+ *     randomness   `seededRandom`, `shuffle`
  *
  * `testing/` has the helpers that the tests of all modules share. All other files lie side by side, except for one
  * part:
@@ -77,6 +77,7 @@ export { compareBytes, compareText } from "./compare.ts";
 export { parseBoolean } from "./parse_boolean.ts";
 export { type Bounds, optionError, validateOptions } from "./validate_options.ts";
 export { seededRandom } from "./seeded_random.ts";
+export { shuffle } from "./shuffle.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
 export { setBounded } from "./bounded_map_insert.ts";
 export { formatExactDuration } from "./format_exact_duration.ts";
@@ -121,3 +122,4 @@ export * from "./host_mount.ts";
 export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";
 export * from "./header_list.ts";
 export { logFailure } from "./log_failure.ts";
+export { withoutRepeats } from "./without_repeats.ts";

@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
-import { ByteReader, ByteWriter, CellError, MIB } from "../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, MIB, orThrow } from "../base/mod.ts";
 import { SealKey } from "../fleet/artifacts/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "../package/store/mod.ts";
 import { BUNDLE_MAGIC } from "../service/agent_api/mod.ts";
@@ -113,11 +113,8 @@ function damaged(why: string): CellError {
 }
 
 function decompress(frame: Uint8Array): Uint8Array {
-  try {
-    return zstdDecompressSync(frame, { maxOutputLength: CONTENT_BYTES_MAX });
-  } catch (error) {
-    throw damaged(`a frame cannot be unpacked (${(error as Error).message})`);
-  }
+  const unpack = () => zstdDecompressSync(frame, { maxOutputLength: CONTENT_BYTES_MAX });
+  return orThrow(unpack, ({ message }) => damaged(`a frame cannot be unpacked (${message})`));
 }
 
 function decodeHeader(fields: Uint8Array): Header & { readonly wrapped: Uint8Array } {

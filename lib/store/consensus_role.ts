@@ -1,4 +1,4 @@
-import { answerWithin, SECOND, toCellError } from "../base/mod.ts";
+import { answerWithin, SECOND, toCellError, withoutRepeats } from "../base/mod.ts";
 import { dataDirectory } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import type { Schema } from "../schema/mod.ts";
@@ -35,7 +35,7 @@ export class ConsensusRole implements Role {
   #exitKind: ExitKind = "stays";
   #timer: ReturnType<typeof setInterval> | undefined;
   #automatic: AutomaticMembers | undefined;
-  #lastWarning = "";
+  readonly #logOnce = withoutRepeats((line) => this.#begun!.host.log(line));
 
   constructor(private readonly sendPackage: SendPackage) {}
 
@@ -95,9 +95,7 @@ export class ConsensusRole implements Role {
 
   /** Logs what has failed, once for as long as the reason stays the same. */
   #warnOnce(attempt: string, error: unknown): void {
-    const line = `warn: ${attempt}: ${toCellError(error).message}`;
-    if (line !== this.#lastWarning) this.#begun!.host.log(line);
-    this.#lastWarning = line;
+    this.#logOnce(`warn: ${attempt}: ${toCellError(error).message}`);
   }
 
   /** Tries to leave the group. `wanted` is the number of members that this node keeps. */

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
-import { createCredentials, createInstanceKey, createTrust, loadIdentity } from "../../lib/net/identity/mod.ts";
+import { createCredentials, createKeyPair, createTrust, loadIdentity } from "../../lib/net/identity/mod.ts";
 import { dialQuic } from "../../lib/net/quic/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -23,7 +23,7 @@ async function quicPortOfHello(observer: ClusterNode): Promise<number> {
 /** A client of hello over QUIC, as an instance of `node` has it. */
 async function callerOf(node: ClusterNode, port: number): Promise<RpcClient> {
   const { node: identity } = loadIdentity(join(node.home, "keys"))!;
-  const key = createInstanceKey();
+  const key = createKeyPair();
   const issued = await identity.issueInstance(
     { publicKey: key.publicKey, service: "flood", instance: "flood" },
     Date.now(),

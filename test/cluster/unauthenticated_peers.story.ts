@@ -4,7 +4,6 @@ import { CellError, MINUTE } from "../../lib/base/mod.ts";
 import { createAuthority } from "../../lib/net/identity/authority.ts";
 import {
   createCredentials,
-  createInstanceKey,
   createKeyPair,
   createNodeRequest,
   createTrust,
@@ -43,7 +42,7 @@ async function placesOf(observer: ClusterNode): Promise<Place[]> {
 
 /** Credentials as a node makes them for an instance. */
 async function credentialsOf(node: NodeIdentity): Promise<Credentials> {
-  const key = createInstanceKey();
+  const key = createKeyPair();
   const issued = await node.issueInstance(
     { publicKey: key.publicKey, service: "hello", instance: "hello" },
     Date.now(),

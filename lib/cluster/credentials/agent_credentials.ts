@@ -1,6 +1,6 @@
 import { toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
-import { createCredentials, createInstanceKey, type Credentials, type NodeIdentity } from "../../net/identity/mod.ts";
+import { createCredentials, createKeyPair, type Credentials, type NodeIdentity } from "../../net/identity/mod.ts";
 import { RENEW_AFTER_MS } from "./issue_process_credentials.ts";
 
 /**
@@ -47,7 +47,7 @@ export class AgentCredentials implements Disposable {
 }
 
 async function certify(identity: NodeIdentity): Promise<Credentials> {
-  const key = createInstanceKey();
+  const key = createKeyPair();
   const nowMs = Date.now();
   const issued = await identity.issueInstance({ publicKey: key.publicKey, service: NUCLEUS, instance: NUCLEUS }, nowMs);
   return createCredentials(key, issued, identity.authorityPem, nowMs);

@@ -1,11 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import {
-  createCredentials,
-  createInstanceKey,
-  createKeyPair,
-  createNodeRequest,
-  NodeIdentity,
-} from "../../net/identity/mod.ts";
+import { createCredentials, createKeyPair, createNodeRequest, NodeIdentity } from "../../net/identity/mod.ts";
 import { CellError, MINUTE, Notifier } from "../../base/mod.ts";
 import { createAuthority } from "../../net/identity/authority.ts";
 import { type CredentialsIssuer, issueCredentials } from "./issue_process_credentials.ts";
@@ -30,7 +24,7 @@ async function issuer(): Promise<CredentialsIssuer & { removed: string[] }> {
 }
 
 test("a process gets a certificate for its own key that others accept", async () => {
-  const key = createInstanceKey();
+  const key = createKeyPair();
   const request = { service: "hello", instance: "hello@2", publicKey: key.publicKey };
   const from = await issuer();
   const abort = new AbortController();
@@ -57,7 +51,7 @@ test("a process gets a certificate for its own key that others accept", async ()
 test("a certificate is made anew after 30 minutes", async () => {
   const from = await issuer();
   const waits = spyOn(from.renewed, "after").mockResolvedValue(undefined as never);
-  const request = { service: "hello", instance: "hello@2", publicKey: createInstanceKey().publicKey };
+  const request = { service: "hello", instance: "hello@2", publicKey: createKeyPair().publicKey };
   const stream = issueCredentials(request, trusted, from, new AbortController().signal);
   const first = await stream.next();
   const second = await stream.next();
@@ -69,7 +63,7 @@ test("a certificate is made anew after 30 minutes", async () => {
 test("it hears at once that a node was removed", async () => {
   const from = await issuer();
   const abort = new AbortController();
-  const request = { service: "cell", instance: "77", publicKey: createInstanceKey().publicKey };
+  const request = { service: "cell", instance: "77", publicKey: createKeyPair().publicKey };
   const stream = issueCredentials(request, trusted, from, abort.signal);
   expect((await stream.next()).value!.revoked).toEqual([]);
   const next = stream.next();
@@ -89,7 +83,7 @@ test("a process that has given up being an instance gets no further certificate"
       return { service, instance };
     },
   };
-  const request = { service: "hello", instance: "hello@2", publicKey: createInstanceKey().publicKey };
+  const request = { service: "hello", instance: "hello@2", publicKey: createKeyPair().publicKey };
   const stream = issueCredentials(request, process, from, new AbortController().signal);
   expect((await stream.next()).done).toBe(false);
   state.isHeld = false;

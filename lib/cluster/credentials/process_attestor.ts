@@ -3,12 +3,7 @@ import { formatInstanceId, instanceOfProcess, NUCLEUS, ownersOf, serviceOfProces
 import { currentCall } from "../../rpc/mod.ts";
 import { isSandboxed } from "../../service/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
-
-/** The identity that a certificate gives a process. */
-export interface Certified {
-  readonly service: string;
-  readonly instance: string;
-}
+import type { CertificateSubject } from "../../service/network/mod.ts";
 
 /**
  * Verifies the identity of a local process that calls the agent, using the pid that the kernel reported for the
@@ -51,7 +46,7 @@ export class ProcessAttestor {
    * Throws PERMISSION_DENIED if the claim is false, if a serving process claims to be a command, or if the process has
    * exited.
    */
-  identify(service: string, instance: string): Certified {
+  identify(service: string, instance: string): CertificateSubject {
     if (service !== COMMAND_SERVICE) {
       this.assertInstance(service, instance);
       return { service, instance };

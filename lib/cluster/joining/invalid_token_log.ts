@@ -35,20 +35,13 @@ export class InvalidTokenLog {
   /** Records an invalid token from `address`, a host without a port. */
   add(address: string): void {
     const network = describeNetwork(address);
-    const tally = this.#tallyOf(network);
+    const tally = this.#tallies.get(network) ?? { count: 0, nextLineAt: 1 };
+    if (tally.count === 0) setBounded(this.#tallies, network, tally, NETWORKS_MAX);
     tally.count++;
     if (tally.count < tally.nextLineAt || this.#lines.take(performance.now()) === undefined) return;
     while (tally.nextLineAt <= tally.count) tally.nextLineAt *= LINE_FACTOR;
     const tokens = tally.count === 1 ? "a join token" : `${tally.count} join tokens`;
     this.log(`warn: ${tokens} that cannot be used came from ${network}, the last one from ${address}`);
-  }
-
-  #tallyOf(network: string): Tally {
-    let tally = this.#tallies.get(network);
-    if (tally === undefined) {
-      setBounded(this.#tallies, network, tally = { count: 0, nextLineAt: 1 }, NETWORKS_MAX);
-    }
-    return tally;
   }
 }
 

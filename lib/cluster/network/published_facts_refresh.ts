@@ -1,4 +1,4 @@
-import { ANY_HOSTS, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { ANY_HOSTS, logFailure, MS, SECOND, withoutRepeats } from "../../base/mod.ts";
 import type { NetworkSettings } from "../../host/home/mod.ts";
 import { ClockJumpDetector } from "./clock_jump_detector.ts";
 import { isLoopbackOnly, ownAddresses } from "../connections/mod.ts";
@@ -30,7 +30,7 @@ export class PeriodicRefresh implements Disposable {
   readonly #clock = new ClockJumpDetector();
   readonly #timer: ReturnType<typeof setInterval>;
   #addressTimer: ReturnType<typeof setInterval> | undefined;
-  #lastTold = "";
+  readonly #logOnce = withoutRepeats((line) => this.options.log(line));
 
   constructor(private readonly options: PeriodicRefreshOptions) {
     this.#timer = setInterval(() => this.check(), REFRESH_MS);
@@ -43,11 +43,7 @@ export class PeriodicRefresh implements Disposable {
   /** Checks now. An error is logged once, and the other checks go on. */
   check(): void {
     for (const part of [this.options.refresh, () => this.#followClock(), () => this.#followAddresses()]) {
-      try {
-        part();
-      } catch (error) {
-        this.#tell(`error: telling others of this node: ${toCellError(error).message}`);
-      }
+      logFailure(this.#logOnce, "error: telling others of this node", part);
     }
   }
 
@@ -78,10 +74,5 @@ export class PeriodicRefresh implements Disposable {
     if (addresses.join(", ") === before || isLoopbackOnly(addresses)) return;
     this.options.log(`this machine's addresses have changed: ${addresses.join(", ")} after ${before}`);
     this.options.onAddresses(addresses);
-  }
-
-  #tell(line: string): void {
-    if (line !== this.#lastTold) this.options.log(line);
-    this.#lastTold = line;
   }
 }

@@ -38,8 +38,7 @@ export class ChangeNotifier {
   /** Subscribes to the changes of one service, or to all changes if `service` is undefined. */
   follow(service: string | undefined): Followed {
     if (service === undefined) return { notifier: this.any, [Symbol.dispose]: () => {} };
-    const followed = this.#services.get(service) ?? { notifier: new Notifier(), followers: 0 };
-    this.#services.set(service, followed);
+    const followed = this.#services.getOrInsert(service, { notifier: new Notifier(), followers: 0 });
     followed.followers++;
     let isFollowed = true;
     return {

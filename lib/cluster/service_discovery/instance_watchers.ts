@@ -71,7 +71,7 @@ export class InstanceWatchers {
   }
 
   #hold(service: string | undefined): Disposable & { readonly view: View } {
-    const fresh = {
+    const view = this.#views.getOrInsert(service, {
       watchers: 0,
       revision: 0,
       instances: [],
@@ -79,9 +79,7 @@ export class InstanceWatchers {
       refresh: undefined,
       seen: -1,
       refreshedAtMs: -Infinity,
-    };
-    const view: View = this.#views.get(service) ?? fresh;
-    this.#views.set(service, view);
+    });
     view.watchers++;
     this.#count++;
     return {

@@ -49,13 +49,9 @@ export class SleepingServiceSearch {
   find(service: string): Promise<boolean> {
     const until = this.#unknown.get(service);
     if (until !== undefined && this.nodes.now() < until) return Promise.resolve(false);
-    let search = this.#running.get(service);
-    if (search === undefined) {
-      if (this.#running.size >= SEARCHES_MAX) return Promise.reject(tooMany(service));
-      search = this.#search(service).finally(() => this.#running.delete(service));
-      this.#running.set(service, search);
-    }
-    return search;
+    if (!this.#running.has(service) && this.#running.size >= SEARCHES_MAX) return Promise.reject(tooMany(service));
+    const search = () => this.#search(service).finally(() => this.#running.delete(service));
+    return this.#running.getOrInsertComputed(service, search);
   }
 
   async #search(service: string): Promise<boolean> {

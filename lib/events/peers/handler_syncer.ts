@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError, errorCode, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, errorCode, logFailure, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventTransport } from "../../cluster/mod.ts";
 import { readPeerEvents, type ServiceEvents } from "../../schema/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
@@ -170,11 +170,9 @@ export class HandlerSyncer {
   }
 
   #save(): void {
-    try {
+    logFailure(this.log, "warn: remembering the handlers of events", () => {
       mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
       replaceFile(this.path, SYNC_MESSAGE.encode({ versions: [], declarations: this.registry.stored }));
-    } catch (error) {
-      this.log(`warn: remembering the handlers of events: ${toCellError(error).message}`);
-    }
+    });
   }
 }

@@ -25,9 +25,9 @@ import {
   type DelayedHead,
   type DelayedRow,
   type NumberedEvent,
-  type StoredTotals,
   type Superseded,
 } from "../storage/mod.ts";
+import type { EventTotals } from "../../service/agent_api/mod.ts";
 
 /** Encodes and decodes the messages of one type. Both methods throw INVALID_ARGUMENT. */
 export interface MessageCodec<T> {
@@ -79,9 +79,9 @@ export interface Questions {
   retry: [id: string, handlers: string[]];
   drop: [id: string, handlers: string[]];
   purge: [{ services: string[]; delayed: string[] }, count: number];
-  totals: [null, StoredTotals];
+  totals: [null, EventTotals];
   /** Reports the sender's totals, and how many of its events wait for a free slot on the receiver. */
-  backlog: [{ totals: StoredTotals; demand: { handler: string; events: number }[] }, null];
+  backlog: [{ totals: EventTotals; demand: { handler: string; events: number }[] }, null];
   deadPage: [after: number, DeadPage];
   /**
    * Retries one page of dead letters. Pass null and 0 as `sinceMs` and `fromMs` at first, then the values of the last

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { errorCode, setBounded, toCellError } from "../../base/mod.ts";
+import { errorCode, logFailure, setBounded, toCellError } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { type RecordCopy, SCHEDULE_FILE, type StartedAttempt } from "../peers/mod.ts";
 import { DROPPED, type RunResult } from "../schedule_core/mod.ts";
@@ -77,7 +77,6 @@ export class ScheduleFile {
   put(copy: RecordCopy, isConfirmed = false): void {
     if (Bun.deepEquals(copy, isConfirmed ? this.confirmedCopyOf(copy.handler) : this.copyOf(copy.handler))) return;
     if (isConfirmed) this.#confirmed.add(copy);
-    this.#copies.delete(copy.handler);
     setBounded(this.#copies, copy.handler, copy, COPIES_MAX);
     this.#save();
   }
@@ -96,16 +95,11 @@ export class ScheduleFile {
   }
 
   #save(): void {
-    try {
+    logFailure(this.log, "warn: a restart may repeat a scheduled run", () => {
       mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
       const confirmed = [...this.#copies.keys()].filter((handler) => this.confirmedCopyOf(handler));
-      const copies = [...this.#copies.values()];
-      replaceFile(
-        this.path,
-        SCHEDULE_FILE.encode({ copies, confirmed, results: this.#results, attempts: this.#attempts }),
-      );
-    } catch (error) {
-      this.log(`warn: a restart may repeat a scheduled run: ${toCellError(error).message}`);
-    }
+      const state = { copies: [...this.#copies.values()], confirmed, results: this.#results, attempts: this.#attempts };
+      replaceFile(this.path, SCHEDULE_FILE.encode(state));
+    });
   }
 }

@@ -1,8 +1,8 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
 import { DEMANDS_MAX, LOCAL } from "../core/mod.ts";
 import { type Questions, requireAnswer } from "../peers/mod.ts";
-import type { StoredTotals } from "../storage/mod.ts";
 import type { HubParts } from "./hub_parts.ts";
+import type { EventTotals } from "../../service/agent_api/mod.ts";
 
 /**
  * The interval at which this node reports its event backlog to other nodes while events are being processed. It equals
@@ -49,7 +49,7 @@ export class BacklogReporter {
     this.#heard.set(node, { ...report, atMs: performance.now() });
   }
 
-  lastTotalsOf(node: string): StoredTotals | undefined {
+  lastTotalsOf(node: string): EventTotals | undefined {
     return this.#heard.get(node)?.totals;
   }
 

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, SECOND, sum, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, SECOND, sum, toCellError, withoutRepeats } from "../../base/mod.ts";
 import { NODE_LIFETIME_MS } from "../../net/identity/mod.ts";
 import { LEVELS } from "../../schema/mod.ts";
 import { type Job, LOCAL, type SyncMessage, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "../core/mod.ts";
@@ -44,7 +44,7 @@ export class BundledEvents {
   #isScheduled = false;
   #timer: Timer | undefined;
   #isClosed = false;
-  #lastProblem = "";
+  readonly #logOnce = withoutRepeats((line) => this.log(line));
 
   constructor(
     private readonly hub: HubParts,
@@ -314,9 +314,7 @@ export class BundledEvents {
   }
 
   #onFailure(error: unknown, againMs: number): void {
-    const { message } = toCellError(error);
-    if (message !== this.#lastProblem && !this.#isClosed) this.log(`warn: events of bundles: ${message}`);
-    this.#lastProblem = message;
+    if (!this.#isClosed) this.#logOnce(`warn: events of bundles: ${toCellError(error).message}`);
     this.#refreshAfter(againMs);
   }
 

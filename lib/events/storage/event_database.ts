@@ -4,6 +4,7 @@ import { MIB } from "../../base/mod.ts";
 import type { StoreChange, StoredJob, WaitingEvent } from "../core/mod.ts";
 import { DELAYED_TABLES, DelayedTable } from "./delayed_table.ts";
 import { BundledTable } from "./bundled_table.ts";
+import type { EventTotals } from "../../service/agent_api/mod.ts";
 
 /** One page has at most this many dead letters or events, and ends after this many bytes of payloads. */
 export const PAGE_ROWS_MAX = 1000;
@@ -62,13 +63,6 @@ export interface DeadPage {
   readonly letters: DeadRow[];
   /** The value to pass to `deadPage` to get the next page; null on the last page. */
   readonly next: number | null;
-}
-
-/** The numbers of a node's unfinished events and dead letters. */
-export interface StoredTotals {
-  readonly waiting: number;
-  readonly delayed: number;
-  readonly dead: number;
 }
 
 const DEAD_COLUMNS = "id, handler, key, publishedAtMs, diedAtMs, attempts, code, message";
@@ -135,10 +129,10 @@ export class EventDatabase {
     return this.#database.query(sql).all() as DeadRow[];
   }
 
-  totals(): StoredTotals {
+  totals(): EventTotals {
     const sql = `SELECT (SELECT count(DISTINCT sequence) FROM jobs) AS waiting, (SELECT count(*) FROM dead) AS dead,
       (SELECT total(events) FROM delayed_totals) AS delayed`;
-    const totals = this.#database.query(sql).get() as StoredTotals;
+    const totals = this.#database.query(sql).get() as EventTotals;
     return { ...totals, waiting: totals.waiting + new BundledTable(this.#database).size() };
   }
 

@@ -4,8 +4,9 @@ import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../..
 import type { EventJournal, StoreChange, WaitingEvent } from "../core/mod.ts";
 import type { BundledTable, StreamCounts } from "./bundled_table.ts";
 import type { DelayedTable } from "./delayed_table.ts";
-import type { DeadPage, DeadRow, DeadSize, StoredTotals } from "./event_database.ts";
+import type { DeadPage, DeadRow, DeadSize } from "./event_database.ts";
 import { DatabaseThreadClient } from "./database_thread_client.ts";
+import type { EventTotals } from "../../service/agent_api/mod.ts";
 
 /** The delay before a non-urgent change is written, unless the write of a new event flushes it sooner. */
 const BATCH_DELAY_MS = 2 * MS;
@@ -142,7 +143,7 @@ export class EventStore implements EventJournal {
     return this.#exists ? await this.#database.ask("dead", id) : [];
   }
 
-  async totals(): Promise<StoredTotals> {
+  async totals(): Promise<EventTotals> {
     return this.#exists ? await this.#database.ask("totals") : { waiting: 0, delayed: 0, dead: 0 };
   }
 

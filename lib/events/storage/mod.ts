@@ -15,13 +15,6 @@ export {
   type DelayedRow,
   type Superseded,
 } from "./delayed_table.ts";
-export {
-  DEAD_BY_TIME,
-  type DeadPage,
-  type DeadRow,
-  PAGE_BYTES_MAX,
-  PAGE_ROWS_MAX,
-  type StoredTotals,
-} from "./event_database.ts";
+export { DEAD_BY_TIME, type DeadPage, type DeadRow, PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "./event_database.ts";
 export { EventStore } from "./event_store.ts";
 export type { Acknowledgement, FarKey, NumberedEvent, OutgoingHead, StreamCounts } from "./bundled_table.ts";

@@ -1,4 +1,4 @@
-import { CellError, type Notifier } from "../../base/mod.ts";
+import { CellError, type Notifier, setBounded } from "../../base/mod.ts";
 
 /** The maximum number of distinct Consul queries whose `X-Consul-Index` is remembered while no client waits on them. */
 export const REMEMBERED_MAX = 4096;
@@ -33,7 +33,10 @@ interface Watch {
  * the clients that it concerns. Indexes follow the wall clock and rise across restarts too.
  */
 export class BlockingQueries {
-  /** The digest and index of recent answers, by query key, least recently used first. */
+  /**
+   * The digest and index of recent answers, by query key, least recently used first. An evicted answer later gets a new
+   * index, which wakes its client once without a change.
+   */
   readonly #remembered = new Map<string, Mark>();
   readonly #watches = new Map<string, Watch>();
   #held = 0;
@@ -62,7 +65,7 @@ export class BlockingQueries {
     const before = watch?.mark ?? this.#remembered.get(key);
     const mark = before?.digest === digest ? before : { digest, index: this.#nextIndex() };
     const answer = { body, index: mark.index };
-    if (watch === undefined) this.#remember(key, mark);
+    if (watch === undefined) setBounded(this.#remembered, key, mark, REMEMBERED_MAX);
     else if (mark !== before) {
       watch.mark = mark;
       for (const waiter of watch.waiters) waiter(answer);
@@ -108,7 +111,7 @@ export class BlockingQueries {
       watch.waiters.delete(resolve);
       if (watch.waiters.size === 0) {
         this.#watches.delete(key);
-        this.#remember(key, watch.mark);
+        setBounded(this.#remembered, key, watch.mark, REMEMBERED_MAX);
       }
     }
   }
@@ -137,15 +140,5 @@ export class BlockingQueries {
 
   #nextIndex(): number {
     return this.#lastIndex = Math.max(this.#lastIndex + 1, Date.now());
-  }
-
-  /**
-   * Caches an answer's digest and index. An evicted answer later gets a new index, which wakes its client once without
-   * a change.
-   */
-  #remember(key: string, mark: Mark): void {
-    this.#remembered.delete(key);
-    this.#remembered.set(key, mark);
-    if (this.#remembered.size > REMEMBERED_MAX) this.#remembered.delete(this.#remembered.keys().next().value!);
   }
 }

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { answerWithin, CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, KIB, orThrow, SECOND, toCellError } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { HTTP_STATUS } from "../http_mapping/mod.ts";
 import type { Gateway, Listener } from "../context/mod.ts";
@@ -102,11 +102,8 @@ function urlOf(request: Request): URL {
 }
 
 function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    throw new CellError("INVALID_ARGUMENT", "the path has a % that encodes no character");
-  }
+  const invalid = () => new CellError("INVALID_ARGUMENT", "the path has a % that encodes no character");
+  return orThrow(() => decodeURIComponent(path), invalid);
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   type Reply,
   TYPE,
 } from "../../net/dns/mod.ts";
+import { shuffle } from "../../base/mod.ts";
 
 const ZONES = ["cell", "consul"];
 
@@ -42,7 +43,9 @@ export class DnsZone {
     if (!ZONES.includes(zone) || asked === TYPE.AXFR || asked === TYPE.IXFR) return { rcode: RCODE.REFUSED };
     const records = labels.length === 0 ? this.#apex(zone) : this.#below(labels, asked === TYPE.SRV, zone);
     const answers = records?.filter(({ type }) => type === "CNAME" || asked === TYPE[type] || asked === TYPE.ANY);
-    if (answers !== undefined && answers.length > 0) return { rcode: RCODE.NOERROR, answers: this.#shuffled(answers) };
+    if (answers !== undefined && answers.length > 0) {
+      return { rcode: RCODE.NOERROR, answers: shuffle(answers, this.random) };
+    }
     const authority = { name: [zone], ...this.#soa(zone) };
     return { rcode: answers === undefined ? RCODE.NXDOMAIN : RCODE.NOERROR, authority };
   }
@@ -98,14 +101,6 @@ export class DnsZone {
 
   #soa(zone: string): RecordData {
     return { type: "SOA", server: [zone], mailbox: ["hostmaster", zone], serial: this.serial };
-  }
-
-  #shuffled(answers: Answer[]): Answer[] {
-    for (let index = answers.length - 1; index > 0; index--) {
-      const other = Math.floor(this.random() * (index + 1));
-      [answers[index], answers[other]] = [answers[other]!, answers[index]!];
-    }
-    return answers;
   }
 }
 

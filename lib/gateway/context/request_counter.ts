@@ -1,4 +1,5 @@
 import type { FailingSites } from "./failing_sites.ts";
+import { setBounded } from "../../base/mod.ts";
 
 /**
  * The maximum number of services remembered as not running when a request needed them. The names come from error data,
@@ -38,9 +39,7 @@ export class RequestCounter {
 
   /** Records that a request failed because `service` does not run. */
   onMiss(service: string): void {
-    this.#missedAtMs.delete(service);
-    this.#missedAtMs.set(service, performance.now());
-    if (this.#missedAtMs.size > MISSES_MAX) this.#missedAtMs.delete(this.#missedAtMs.keys().next().value!);
+    setBounded(this.#missedAtMs, service, performance.now(), MISSES_MAX);
   }
 
   /** Returns the services that were not running when a request needed them within the last `spanMs`. */

@@ -60,7 +60,7 @@ export function resultText(value: unknown, { method, schema }: Target): string {
  * their HTTP status may be sent before the call fails.
  */
 export function assertArguments(args: readonly unknown[], { name, method, schema }: Target): void {
-  const codec = codecs.get(method) ?? codecs.set(method, compileMethod(schema, name)).get(method)!;
+  const codec = codecs.getOrInsertComputed(method, () => compileMethod(schema, name));
   codec.args.encode(args as unknown[], new GrowableBuffer());
 }
 

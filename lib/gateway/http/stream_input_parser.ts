@@ -1,4 +1,4 @@
-import { CellError, GrowableBuffer } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, succeeds } from "../../base/mod.ts";
 import { FROM_PROGRAM, fromJson, isList, parseLongJson } from "../../schema/json/mod.ts";
 import { type Codec, compileCodec, type Definitions, type Param, resolve } from "../../schema/mod.ts";
 
@@ -14,7 +14,7 @@ export async function* itemsOf(
   param: Param,
   types: Definitions,
 ): AsyncGenerator<unknown, void, void> {
-  const codec = codecs.get(param) ?? codecs.set(param, compileCodec(param.type, types, "item")).get(param)!;
+  const codec = codecs.getOrInsertComputed(param, () => compileCodec(param.type, types, "item"));
   const mayBeList = isList(param.type, types) || resolve(param.type, types).kind === "unknown";
   const scratch = new GrowableBuffer();
   // Validate here, because the client's own encoding error would lack the line number.
@@ -29,14 +29,7 @@ export async function* itemsOf(
       scratch.reset();
     }
   };
-  const isItem = (json: unknown): boolean => {
-    try {
-      read(json, "");
-      return true;
-    } catch {
-      return false;
-    }
-  };
+  const isItem = (json: unknown): boolean => succeeds(() => read(json, ""));
   let number = 0;
   for await (const text of texts) {
     const place = `${unit} ${++number}`;

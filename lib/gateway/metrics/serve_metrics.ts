@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { toCellError } from "../../base/mod.ts";
+import { logFailure, withoutRepeats } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 import type { Gateway, StartedPart } from "../context/mod.ts";
 import { assertObserves } from "../access/mod.ts";
@@ -16,16 +16,13 @@ export function serveMetrics(
 ): StartedPart {
   const path = join(cacheDirectory(), `${name}-totals.json`);
   const totals = readTotals(path, performance.now());
-  let warning = "";
-  const save = (): void => {
-    try {
-      writeTotals(path, totals);
-    } catch (error) {
-      const { message } = toCellError(error);
-      if (message !== warning) log(`warn: the totals of /metrics will begin again with the gateway: ${message}`);
-      warning = message;
-    }
-  };
+  const logOnce = withoutRepeats(log);
+  const save = (): void =>
+    logFailure(
+      logOnce,
+      "warn: the totals of /metrics will begin again with the gateway",
+      () => writeTotals(path, totals),
+    );
 
   let pids: number[] = [];
   poller.onReport((report, ended, nowMs) => {

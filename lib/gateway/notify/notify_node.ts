@@ -1,4 +1,4 @@
-import { CellError, mapConcurrent, Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, mapConcurrent, Notifier, toCellError, withoutRepeats } from "../../base/mod.ts";
 import type { NotifyApi, NotifyStatus, NotifyTarget, NotifyUrl } from "../../service/agent_api/mod.ts";
 import {
   type Destination,
@@ -49,7 +49,7 @@ export class NotifyNode implements NotifyApi {
   /** Notified when a URL may have been added. */
   readonly #changed = new Notifier();
   #survey: Survey | undefined;
-  #lastWarning = "";
+  readonly #logOnce = withoutRepeats((line) => this.options.log(line));
 
   constructor(private readonly options: NotifyNodeOptions) {
     this.#file = new StateFile(options.path);
@@ -171,9 +171,7 @@ export class NotifyNode implements NotifyApi {
   }
 
   #warn(error: unknown): void {
-    const { message } = toCellError(error);
-    if (message !== this.#lastWarning && !this.options.ended.aborted) this.options.log(`warn: notify: ${message}`);
-    this.#lastWarning = message;
+    if (!this.options.ended.aborted) this.#logOnce(`warn: notify: ${toCellError(error).message}`);
   }
 }
 

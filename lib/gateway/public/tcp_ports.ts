@@ -1,4 +1,4 @@
-import { errorCode, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { errorCode, LineQuota, logFailure, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { NODE_PORT } from "../../host/home/mod.ts";
 import type { PortRoute, TcpPortState } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
@@ -122,11 +122,7 @@ export class TcpPorts implements ListenerGroup {
 
   /** Logs a failure of `write`, because a full disk must not close the ports. */
   #tryToWrite(write: () => void): void {
-    try {
-      write();
-    } catch (error) {
-      this.gateway.log(`warn: recording the holder of a TCP port: ${toCellError(error).message}`);
-    }
+    logFailure(this.gateway.log, "warn: recording the holder of a TCP port", write);
   }
 }
 

@@ -1,25 +1,18 @@
 import type { KeyObject } from "node:crypto";
 import { CellError } from "../../base/mod.ts";
 import type { VerifiedIdentity } from "./identity_uri.ts";
-import { createKeyPair, type KeyPair, privateKeyPem } from "./key_pair.ts";
+import { type KeyPair, privateKeyPem } from "./key_pair.ts";
 import type { IssuedInstance } from "./node_identity.ts";
 import { readPem } from "./pem.ts";
 import { readCertificate } from "./certificate_parser.ts";
 import { createTrust, type Trust } from "./trust_anchors.ts";
 import { verifyIdentity } from "./verify_instance_identity.ts";
 
-/** An instance's key pair. The instance generates it, and never stores or sends the private key. */
-export type InstanceKey = KeyPair;
-
-/** Makes an instance's key. Its node certifies `publicKey`. */
-export function createInstanceKey(): InstanceKey {
-  return createKeyPair();
-}
-
 /** An instance's TLS credentials: its key and certificates, and the CA certificate with which it verifies peers. */
 export interface Credentials {
   readonly identity: VerifiedIdentity;
-  readonly key: InstanceKey;
+  /** The instance generates it, and never stores or sends the private key. */
+  readonly key: KeyPair;
   readonly privateKey: KeyObject;
   /** The private key as PKCS#8 PEM. */
   readonly privateKeyPem: string;
@@ -36,7 +29,7 @@ export interface Credentials {
  * for another key, and UNAUTHENTICATED if peers would refuse it.
  */
 export function createCredentials(
-  key: InstanceKey,
+  key: KeyPair,
   issued: IssuedInstance,
   authorityPem: string,
   nowMs: number,

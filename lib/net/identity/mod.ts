@@ -86,7 +86,7 @@
 export { alertError, alertOfErrorCode } from "./tls_alert.ts";
 export { Authority, NODE_LIFETIME_MS } from "./authority.ts";
 export { type Certificate, readCertificate } from "./certificate_parser.ts";
-export { createCredentials, createInstanceKey, type Credentials } from "./instance_credentials.ts";
+export { createCredentials, type Credentials } from "./instance_credentials.ts";
 export type { Identity, VerifiedIdentity } from "./identity_uri.ts";
 export { FINGERPRINT_BYTES, formatToken, type JoinToken, parseToken, SECRET_BYTES } from "./join_token.ts";
 export {

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from "bun:test";
 import { Authority, AUTHORITY_LIFETIME_MS, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
 import { readCertificate } from "./certificate_parser.ts";
-import { createCredentials, createInstanceKey } from "./instance_credentials.ts";
+import { createCredentials } from "./instance_credentials.ts";
 import { createKeyPair, privateKeyPem, readPrivateKey, SIGNATURE_BYTES, verifyRaw } from "./key_pair.ts";
 import { isNodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { INSTANCE_LIFETIME_MS, NodeIdentity, verifyNodeSignature } from "./node_identity.ts";
@@ -72,13 +72,13 @@ test("nothing outlives who has issued it", async () => {
 });
 
 test("a node whose certificate has expired certifies nobody, and says what to do", async () => {
-  const { publicKey } = createInstanceKey();
+  const { publicKey } = createKeyPair();
   const issued = one.issueInstance({ publicKey, service: "hello", instance: "hello" }, one.notAfterMs);
   await expect(issued).rejects.toThrow(/this node's own certificate expired at 2030-04-01.*run cell join again/);
 });
 
 test("a node certifies instances under names that are some only", async () => {
-  const { publicKey } = createInstanceKey();
+  const { publicKey } = createKeyPair();
   for (
     const [service, instance] of [["hello", "other"], ["Hello", "Hello"], ["a/b", "a/b"], ["cell", "x"], [
       "",
@@ -164,10 +164,10 @@ test("what may not vouch for nodes is no authority", async () => {
 });
 
 test("an instance takes no certificate that is not for its key, or not below its authority", async () => {
-  const key = createInstanceKey();
+  const key = createKeyPair();
   const issued = await one.issueInstance({ publicKey: key.publicKey, service: "hello", instance: "hello" }, FOUNDED_MS);
   expect(createCredentials(key, issued, one.authorityPem, FOUNDED_MS).identity.instance).toBe("hello");
-  const otherKey = createInstanceKey();
+  const otherKey = createKeyPair();
   expect(() => createCredentials(otherKey, issued, one.authorityPem, FOUNDED_MS)).toThrow(
     "not for this instance's key",
   );

@@ -1,4 +1,4 @@
-import { CellError, LineQuota, SECOND } from "../../base/mod.ts";
+import { amended, type CellError, LineQuota, SECOND } from "../../base/mod.ts";
 
 /**
  * The maximum number of refusals logged per REPORT_WINDOW_MS. The rest are only counted, so that a flooded port does
@@ -15,11 +15,8 @@ export class RefusalLog {
 
   report(error: CellError): void {
     const untold = this.lines.take(performance.now());
-    if (untold !== undefined) this.tell(untold === 0 ? error : withOthers(error, untold));
+    if (untold === undefined) return;
+    const message = `${error.message} (${untold} more were refused before)`;
+    this.tell(untold === 0 ? error : amended(error, { message, cause: error.cause }));
   }
-}
-
-function withOthers(error: CellError, count: number): CellError {
-  const { code, message, retryable, data, cause } = error;
-  return new CellError(code, `${message} (${count} more were refused before)`, { retryable, data, cause });
 }

@@ -6,6 +6,7 @@ import { keyIdOf, type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { checkTime, JOIN_AGAIN, refused } from "./identity_refusal.ts";
 import { issuerOf } from "./signed_root_list.ts";
 import type { Trust } from "./trust_anchors.ts";
+import { orThrow } from "../../base/mod.ts";
 
 /** A node whose certificate has been verified. */
 export interface VerifiedNode {
@@ -61,11 +62,8 @@ export function verifyNode(der: Uint8Array, trust: Trust, nowMs: number, peer: s
 
 /** Parses a peer's certificate. Throws UNAUTHENTICATED if it is malformed. */
 export function readOf(der: Uint8Array, what: string, peer: string): Certificate {
-  try {
-    return readCertificate(der);
-  } catch (error) {
-    throw refused(peer, `${what} is not a Cell certificate: ${(error as Error).message}`, error);
-  }
+  const explain = (error: Error) => refused(peer, `${what} is not a Cell certificate: ${error.message}`, error);
+  return orThrow(() => readCertificate(der), explain);
 }
 
 function checkAuthority(certificate: Certificate, cluster: NodeId, what: string, trust: Trust, peer: string): void {

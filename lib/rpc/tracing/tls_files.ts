@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { errorCode, orElse } from "../../base/mod.ts";
+import { errorCode, orElse, orThrow } from "../../base/mod.ts";
 
 /** A PEM file, and the variable that names it. */
 export interface PemFile {
@@ -38,11 +38,8 @@ function readCertificates(file: PemFile): string {
 }
 
 function read(file: PemFile): string {
-  try {
-    return readFileSync(file.path, "utf8");
-  } catch (error) {
-    throw problem(file, `expected the path of a file that this process may read (${errorCode(error)})`);
-  }
+  const why = "expected the path of a file that this process may read";
+  return orThrow(() => readFileSync(file.path, "utf8"), (error) => problem(file, `${why} (${errorCode(error)})`));
 }
 
 /**

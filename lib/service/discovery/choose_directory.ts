@@ -1,5 +1,5 @@
 import { NUCLEUS, ownNetwork } from "../../host/home/mod.ts";
-import { activateService } from "./start_on_demand.ts";
+import { activateOn } from "./start_on_demand.ts";
 import { BridgedDirectory } from "./bridged_directory.ts";
 import { type Directory, ServiceClient, type TransportChoice } from "../../rpc/routing/mod.ts";
 import {
@@ -35,7 +35,7 @@ export function chooseDirectory(service: string, transport: TransportChoice, who
     const dht = new ServiceClient(DHT_SERVICE, chooseDirectory(DHT_SERVICE, "auto", who), { transport: "auto" });
     return new FederatedDirectory(foreign, dht, new NetworkDialer(localAgent(), who));
   }
-  const local = new MachineDirectory(NATIVE_ACCESS, activateService);
+  const local = new MachineDirectory(NATIVE_ACCESS, (service, species) => activateOn(NATIVE_ACCESS, service, species));
   if (service === NUCLEUS || ownNetwork() === "none") return local;
   const isLocalTransport = transport === "uds" || transport === "shm";
   if (ownNetwork() === "cluster") return new BridgedDirectory(NATIVE_ACCESS, undefined, isLocalTransport);

@@ -1,7 +1,7 @@
 import { type AgentMethods, PROCESS_SCHEMA } from "../agent_api/mod.ts";
 import { CellError, formatExactDuration, MINUTE, notStartedError, toCellError } from "../../base/mod.ts";
 import { notStarted, outsideCalls } from "../../rpc/mod.ts";
-import { type MachineAccess, MachineDirectory, NATIVE_ACCESS } from "./local_directory.ts";
+import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { ServiceClient } from "../../rpc/routing/mod.ts";
 
@@ -12,11 +12,6 @@ const ACTIVATION_MS_MAX = 1 * MINUTE;
  * Asks the node agent to start an instance of a service. Returns false if no agent runs. All waiting callers share the
  * request, so it is independent of their deadlines.
  */
-export function activateService(service: string, species?: string): Promise<boolean> {
-  return activateOn(NATIVE_ACCESS, service, species);
-}
-
-/** Like `activateService`, for any runtime. */
 export async function activateOn(access: MachineAccess, service: string, species?: string): Promise<boolean> {
   const answer = species === undefined
     ? callAgent(access, "activate", service)

@@ -59,7 +59,7 @@ export class ProcessCredentials {
     private readonly identity: typeof import("../../net/identity/mod.ts"),
     who: CertificateSubject,
   ) {
-    const key = identity.createInstanceKey();
+    const key = identity.createKeyPair();
     this.#stream = new ReconnectingStream({
       agent,
       open: () => agent.credentials({ ...who, publicKey: key.publicKey }),
@@ -125,7 +125,7 @@ export class ProcessCredentials {
     reject(error);
   }
 
-  #take(key: ReturnType<typeof this.identity.createInstanceKey>, certification: IssuedCredentials): void {
+  #take(key: ReturnType<typeof this.identity.createKeyPair>, certification: IssuedCredentials): void {
     const { chain, authority, expiresAt, revoked, roots = NO_ROOTS } = certification;
     const { createCredentials, createTrust } = this.identity;
     const issued = { chainPem: chain, notAfterMs: expiresAt.getTime() };

@@ -7,7 +7,16 @@ import {
   type Published,
   type PublishOutcome,
 } from "../agent_api/mod.ts";
-import { CellError, type Code, GrowableBuffer, jsonText, SECOND, toCellError, unserved } from "../../base/mod.ts";
+import {
+  CellError,
+  type Code,
+  GrowableBuffer,
+  jsonText,
+  orThrow,
+  SECOND,
+  toCellError,
+  unserved,
+} from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { recordedEventId } from "../../rpc/recording/mod.ts";
@@ -85,11 +94,7 @@ export class EventPublisher {
     const name = stagedEvent(written, this.#stage);
     const declared = this.#codecs.get(name);
     const writer = new GrowableBuffer(256);
-    try {
-      (declared ?? this.#untyped).encode(value, writer);
-    } catch (error) {
-      throw refusal(error);
-    }
+    orThrow(() => (declared ?? this.#untyped).encode(value, writer), refusal);
     const payload = writer.written();
     if (declared === undefined) (await this.known(name)).check(payload);
     const event = { event: name, id: newEventId(), payload };

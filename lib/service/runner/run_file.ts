@@ -17,13 +17,13 @@ import { assertRunnable, serveDefaultExport } from "./script_mode.ts";
 import type { ProgramOptions, ServedProgram } from "../program/mod.ts";
 import { withProxyMethods } from "../proxy_protocol/mod.ts";
 import { type RunningService, serve, type ServeOptions } from "../server/mod.ts";
-import { keyWarnings, type ServiceRouting, setCallerRouting } from "../client/mod.ts";
+import { keyWarnings, setCallerRouting } from "../client/mod.ts";
 
 /** The service name used to read a file whose own name is not a valid one. Only a script may have such a name. */
 const NAMELESS = "script";
 
 /** The options of `runFile`. */
-export interface RunOptions {
+export interface RunOptions extends Pick<ServeOptions, "allow" | "isPublic" | "routing" | "drainTimeoutMs"> {
   /** The service's name. @default serviceNameOf(file) */
   name?: string;
   /** Receives Cell's own log lines, without newlines. The user's output does not go here. */
@@ -32,14 +32,6 @@ export interface RunOptions {
   sdk: object;
   /** See `passModulesToThreads`. Without it threads cannot import "cell". */
   threadPreload?: string;
-  /** The services that may call: `[cell.access] allow` in `cell.toml`. @default all */
-  allow?: readonly string[] | undefined;
-  /** `[cell] public` in `cell.toml`. @default false */
-  isPublic?: boolean | undefined;
-  /** `[cell.routing]` in `cell.toml`. @default none */
-  routing?: ServiceRouting | undefined;
-  /** `[cell] drain_timeout` in `cell.toml`. @default 8_000 */
-  drainTimeoutMs?: number | undefined;
   /** The lock on the service's name, if the caller already holds it. `cell run --watch` holds it across restarts. */
   claim?: Claim;
   /**

@@ -1,12 +1,11 @@
 import { ANYONE, type CellError, DRAIN_GRACE_MS } from "../../base/mod.ts";
 import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/mod.ts";
 import { type Link, type Listener, refusalLogLine } from "../../net/mod.ts";
-import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
+import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { TRACES_VARIABLE, TraceSampler } from "../../rpc/recording/mod.ts";
 import type { Canary, SiteAdvice } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type OtlpTracer, tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
-import type { CallTotals } from "../../net/wire/mod.ts";
 import {
   assertDeliverer,
   authorizer,
@@ -30,7 +29,8 @@ import { logUncaughtErrors } from "../process/mod.ts";
 import { DEV_VARIABLE } from "../agent_api/mod.ts";
 
 /** A service that this process serves. */
-export interface RunningService {
+export interface RunningService
+  extends Pick<RpcServer, "stats" | "totals" | "takeCallsByNode" | "reconnectSocketClients"> {
   readonly name: string;
   /** The instance name, such as "hello@2"; only the service's name if it was not deployed. */
   readonly instance: string;
@@ -40,14 +40,6 @@ export interface RunningService {
   readonly inFlight: number;
   /** How long its calls may take to finish when it has to end. */
   readonly drainTimeoutMs: number;
-  /** Returns the server's call statistics. */
-  stats(): ServerStats;
-  /** The durations of the calls that have ended. */
-  totals(): CallTotals;
-  /** See `RpcServer.takeCallsByNode`. */
-  takeCallsByNode(): Map<string, number>;
-  /** See `RpcServer.reconnectSocketClients`. */
-  reconnectSocketClients(why: string): void;
   /**
    * Releases the name at once, so that a successor can start, and refuses new calls with a retryable error. Lets
    * running calls finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.

@@ -53,12 +53,7 @@ export class FallbackMembers {
 
   #clientOf(endpoint: Endpoint): Promise<RpcClient> {
     const key = `${endpoint.id} ${endpoint.place}`;
-    let client = this.#clients.get(key);
-    if (client === undefined) {
-      client = this.#connect(endpoint, () => this.#clients.delete(key));
-      this.#clients.set(key, client);
-    }
-    return client;
+    return this.#clients.getOrInsertComputed(key, () => this.#connect(endpoint, () => this.#clients.delete(key)));
   }
 
   async #connect(endpoint: Endpoint, onEnd: () => void): Promise<RpcClient> {

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import type { ClusterStatus, Member as Node, NetworkState } from "../../service/agent_api/mod.ts";
-import { connectToAgent } from "../../service/agent_client/mod.ts";
+import type { Member as Node, NetworkState } from "../../service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { SECOND } from "../../base/mod.ts";
 import { home, keysDirectory } from "../../host/home/mod.ts";
 import { localAgent } from "../../service/network/mod.ts";
@@ -36,14 +36,10 @@ export function machineName(): string {
  */
 export async function nodes(): Promise<Node[] | undefined> {
   if (localAgent().state() === "absent") return existsSync(join(keysDirectory(), CLUSTER_FILE)) ? undefined : [];
-  try {
-    await using agent = await connectToAgent();
+  return await askAgent(async (agent) => {
     const { state } = await agent.cluster();
-    if (state === "starting" || state === "failed") return undefined;
-    return await agent.members();
-  } catch {
-    return undefined;
-  }
+    return state === "starting" || state === "failed" ? undefined : await agent.members();
+  });
 }
 
 /** Whether the local agent has run long enough to have heard from every reachable node. */
@@ -57,7 +53,7 @@ export async function hasHeardCluster(): Promise<boolean> {
  * answer.
  */
 export async function clusterId(): Promise<string | undefined> {
-  return (await clusterStatus())?.cluster;
+  return (await askAgent((agent) => agent.cluster()))?.cluster;
 }
 
 /**
@@ -66,13 +62,13 @@ export async function clusterId(): Promise<string | undefined> {
  */
 export async function isAlone(): Promise<boolean> {
   if (localAgent().state() === "absent") return !existsSync(join(keysDirectory(), CLUSTER_FILE));
-  const status = await clusterStatus();
+  const status = await askAgent((agent) => agent.cluster());
   return status !== undefined && (status.state === "off" || ENDED.has(status.state));
 }
 
 /** Reports whether this node has left its cluster or was removed from it. */
 export async function hasLeftCluster(): Promise<boolean> {
-  const status = await clusterStatus();
+  const status = await askAgent((agent) => agent.cluster());
   return status !== undefined && ENDED.has(status.state);
 }
 
@@ -81,21 +77,18 @@ export async function hasLeftCluster(): Promise<boolean> {
  * nobody can tell.
  */
 export async function wantedInstances(service: string): Promise<number | undefined> {
-  try {
-    await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
+  return await askAgent(async (agent) => {
     const found = (await agent.status()).services.find(({ name }) => name === service);
     if (found === undefined) return 0;
     return found.replicas === 0 ? undefined : found.replicas;
-  } catch {
-    return undefined;
-  }
+  }, { timeoutMs: ASK_MS_MAX });
 }
 
-/** This node's place in its cluster; undefined if the agent does not answer. */
-async function clusterStatus(): Promise<ClusterStatus | undefined> {
+/** Returns the answer to `question`; undefined if the agent does not answer. */
+async function askAgent<T>(question: (agent: AgentClient) => Promise<T>, options = {}): Promise<T | undefined> {
   try {
-    await using agent = await connectToAgent();
-    return await agent.cluster();
+    await using agent = await connectToAgent(options);
+    return await question(agent);
   } catch {
     return undefined;
   }

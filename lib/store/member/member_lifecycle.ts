@@ -1,6 +1,5 @@
 import { mkdirSync } from "node:fs";
-import { alignedDelayMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import type { Position } from "../../raft/mod.ts";
+import { alignedDelayMs, CellError, logFailure, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { assertStillMember } from "./assert_still_member.ts";
 import {
@@ -93,7 +92,7 @@ export class MemberLifecycle {
   isMuted = true;
   /** Whether the process is stopping. It then does not join the group, where it would stay as a silent member. */
   isEnding = false;
-  readonly #discovery: StoreDiscovery;
+  readonly discovery: StoreDiscovery;
   /** The member's folder; undefined until it could claim one. */
   #claimed: MemberFolder | undefined;
   #record: StoreRecord | undefined;
@@ -108,7 +107,7 @@ export class MemberLifecycle {
 
   constructor(private readonly options: MemberOptions, private readonly dependencies: LifecycleDependencies) {
     const { schema, folder } = options;
-    this.#discovery = new StoreDiscovery(schema.name, folder, dependencies.links, (founder) => this.#ownId(founder));
+    this.discovery = new StoreDiscovery(schema.name, folder, dependencies.links, (founder) => this.#ownId(founder));
   }
 
   get #folder(): MemberFolder {
@@ -118,16 +117,6 @@ export class MemberLifecycle {
   /** The id of the store that this member belongs to. */
   get group(): string | undefined {
     return this.#record?.group;
-  }
-
-  /** The reason why this member has not found a store. */
-  get discoveryDiagnosis(): string {
-    return this.#discovery.diagnosis;
-  }
-
-  /** The last log position of a restored backup; undefined if there is none. */
-  get backupEnd(): Position | undefined {
-    return this.#discovery.backupEnd;
   }
 
   /**
@@ -146,7 +135,7 @@ export class MemberLifecycle {
 
   /** Founds the store, if there is none. */
   found(): void {
-    this.#discovery.allowFounding();
+    this.discovery.allowFounding();
     this.#changes.notify();
   }
 
@@ -228,12 +217,12 @@ export class MemberLifecycle {
   async #findStore(): Promise<StoreRecord | undefined> {
     while (!this.#isClosed && this.#restoring === undefined) {
       const seen = this.#changes.count;
-      const found = await this.#discovery.poll();
+      const found = await this.discovery.poll();
       if (found !== undefined) {
         await this.#chooseFolder(found);
         return found;
       }
-      this.#logWaiting(`waiting: ${this.#discovery.diagnosis}`);
+      this.#logWaiting(`waiting: ${this.discovery.diagnosis}`);
       await this.#changes.after(seen, undefined, POLL_MS);
     }
     return undefined;
@@ -292,7 +281,7 @@ export class MemberLifecycle {
   async #found(member: string, group: string): Promise<Replica> {
     const { folder, log } = this.options;
     this.#folder.clear();
-    const restored = await this.#discovery.takeContents();
+    const restored = await this.discovery.takeContents();
     const replica = await this.#open(member, { restored });
     noteFounded(folder, group);
     this.#record = { group };
@@ -357,11 +346,8 @@ export class MemberLifecycle {
    * works.
    */
   #noteRevision(): void {
-    try {
-      noteRevision(this.options.schema.name, this.replica!.store.revision);
-    } catch (error) {
-      this.#logWaiting(`warn: noting the revision of the store: ${toCellError(error).message}`);
-    }
+    const note = () => noteRevision(this.options.schema.name, this.replica!.store.revision);
+    logFailure((line) => this.#logWaiting(line), "warn: noting the revision of the store", note);
   }
 
   async #askToJoin(member: string, others: readonly MemberLink[]): Promise<void> {

@@ -6,7 +6,6 @@ import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
 import { isIdentifyDue, isIntroductionCurrent, type LeaderView, type MemberContact } from "./identify_schedule.ts";
 import { RaftMessageStream } from "./raft_message_stream.ts";
-import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 
 /** How often a store member lists the other instances of its service. Each listing reads one folder. */
@@ -156,10 +155,6 @@ export class MemberLinks {
     for (const [member, group] of Map.groupBy(messages, ({ to }) => to)) {
       this.of(member)?.messages.send(group);
     }
-  }
-
-  submit(to: string, submission: Submission): Promise<(Uint8Array | null)[]> {
-    return this.call(to, "submit", submission) as Promise<(Uint8Array | null)[]>;
   }
 
   /** Calls a method of another member. Throws UNAVAILABLE, as not started, if there is no link to it. */

@@ -44,7 +44,7 @@ export class StoreMember {
     });
     this.conflicts = new ConflictingStores(folder, this.links);
     this.commands = new CommandSubmitter(() => this.replica, {
-      submit: (leader, submission) => this.links.submit(leader, submission),
+      submit: (leader, submission) => this.links.call(leader, "submit", submission) as Promise<(Uint8Array | null)[]>,
       keepAlive: (leader, leases) => this.links.call(leader, "keep_leases", leases) as Promise<number[]>,
       outage: (outcome) => this.outage(`${this.diagnosis()}; ${outcome}`),
       isLedElsewhere: () => this.#isLedElsewhere,
@@ -124,8 +124,8 @@ export class StoreMember {
    * Undefined if the member has no copy of the store.
    */
   get logEnd(): Position | undefined {
-    const { replica, backupEnd } = this.#lifecycle;
-    if (replica === undefined) return backupEnd;
+    const { replica, discovery } = this.#lifecycle;
+    if (replica === undefined) return discovery.backupEnd;
     const { configuration, lastIndex, lastTerm } = replica.status();
     return configuration.voters.length === 0 ? undefined : { index: lastIndex, term: lastTerm };
   }
@@ -254,9 +254,9 @@ export class StoreMember {
 
   /** Returns the reason why the store is not answering. */
   diagnosis(): string {
-    const { id, group, failure, replica, discoveryDiagnosis } = this.#lifecycle;
+    const { id, group, failure, replica, discovery } = this.#lifecycle;
     if (failure !== undefined) return failure.message;
-    if (replica === undefined) return group === undefined ? discoveryDiagnosis : "this member is opening its log";
+    if (replica === undefined) return group === undefined ? discovery.diagnosis : "this member is opening its log";
     return diagnoseOutage(id!, replica.status(), (member) => this.links.isAnswering(member));
   }
 

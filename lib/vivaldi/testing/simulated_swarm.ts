@@ -1,4 +1,4 @@
-import { seededRandom } from "../../base/mod.ts";
+import { seededRandom, shuffle } from "../../base/mod.ts";
 import { type Coordinate, distanceMs, movementMs, SAMPLES_PER_NEAR, Vivaldi } from "../mod.ts";
 import type { Attack } from "./attacks.ts";
 import type { Matrix } from "./topologies.ts";
@@ -65,8 +65,8 @@ export class SimulatedSwarm {
     const ownRandom = seededRandom(~seed);
     this.nodes = all.map(() => makeNode(ownRandom));
     this.#ids = all.map(String);
-    this.#neighbours = all.map((node) => shuffled(all.toSpliced(node, 1), this.#random).slice(0, neighbours));
-    const lying = new Set(shuffled(all, this.#random).slice(0, Math.round((liars?.share ?? 0) * all.length)));
+    this.#neighbours = all.map((node) => shuffle(all.toSpliced(node, 1), this.#random).slice(0, neighbours));
+    const lying = new Set(shuffle([...all], this.#random).slice(0, Math.round((liars?.share ?? 0) * all.length)));
     this.#isLiar = all.map((node) => lying.has(node));
     this.#honest = all.filter((node) => !lying.has(node));
   }
@@ -112,7 +112,7 @@ export class SimulatedSwarm {
     for (let pick = 0; pick < PICKS; pick++) {
       const caller = this.#honest[pick % this.#honest.length]!;
       const row = this.matrix[caller]!;
-      const drawn = shuffled(this.#honest.filter((node) => row[node]! > 0), random).slice(0, candidates);
+      const drawn = shuffle(this.#honest.filter((node) => row[node]! > 0), random).slice(0, candidates);
       const costs = drawn.map((node) =>
         by === "distance"
           ? this.#distanceMs(caller, node)
@@ -150,13 +150,4 @@ export class SimulatedSwarm {
     const random = this.#random;
     return pathMs * (1 - 0.03 * Math.log(1 - random())) + (random() < 0.02 ? 500 * random() : 0);
   }
-}
-
-function shuffled(values: readonly number[], random: () => number): number[] {
-  const mixed = [...values];
-  for (let index = mixed.length - 1; index > 0; index--) {
-    const other = Math.floor(random() * (index + 1));
-    [mixed[index], mixed[other]] = [mixed[other]!, mixed[index]!];
-  }
-  return mixed;
 }

@@ -24,10 +24,12 @@ export async function seekCluster({ tokenSecret, multicast, timeoutMs }: SeekOpt
   const key = sealingKeyOf(seekKeyOf(tokenSecret));
   const question = createQuestion();
   const found = Promise.withResolvers<string[]>();
-  const sender = await openSender(validateMulticast(multicast), (datagram) => {
+  const sender = await MulticastSender.open(validateMulticast(multicast), (datagram) => {
     const text = key.open(datagram);
     const addresses = text === undefined ? undefined : readAnswer(text, question.challenge);
     if (addresses !== undefined) found.resolve(addresses);
+  }).catch((error: Error) => {
+    throw noMulticast(error.message, error);
   });
   let timer: ReturnType<typeof setTimeout> | undefined;
   const end = setTimeout(() => found.resolve([]), timeoutMs);
@@ -42,17 +44,6 @@ export async function seekCluster({ tokenSecret, multicast, timeoutMs }: SeekOpt
     clearTimeout(end);
     clearTimeout(timer);
     sender.close();
-  }
-}
-
-async function openSender(
-  options: MulticastOptions,
-  onAnswer: (datagram: Uint8Array) => void,
-): Promise<MulticastSender> {
-  try {
-    return await MulticastSender.open(options, onAnswer);
-  } catch (error) {
-    throw noMulticast((error as Error).message, error);
   }
 }
 

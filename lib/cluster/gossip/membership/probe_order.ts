@@ -1,4 +1,5 @@
 import { isLive, type Member } from "./member.ts";
+import { shuffle } from "../../../base/mod.ts";
 
 /**
  * Chooses the next member to probe, round-robin in an order that is reshuffled after each pass. So a node detects a
@@ -40,12 +41,7 @@ export class ProbeOrder {
 
   /** Reshuffles the order, and drops former members. */
   #shuffle(): void {
-    const order = this.#order.filter(this.isMember);
-    for (let index = order.length - 1; index > 0; index--) {
-      const other = Math.floor(this.random() * (index + 1));
-      [order[index], order[other]] = [order[other]!, order[index]!];
-    }
-    this.#order = order;
+    this.#order = shuffle(this.#order.filter(this.isMember), this.random);
     this.#position = 0;
   }
 }

@@ -1,5 +1,5 @@
 import { type Authority, createAuthority } from "../authority.ts";
-import { createCredentials, createInstanceKey, type Credentials } from "../instance_credentials.ts";
+import { createCredentials, type Credentials } from "../instance_credentials.ts";
 import { createKeyPair } from "../key_pair.ts";
 import { NodeIdentity } from "../node_identity.ts";
 import { createNodeRequest } from "../node_signing_request.ts";
@@ -16,7 +16,7 @@ export async function admit(authority: Authority, name: string, nowMs = FOUNDED_
 
 /** An instance on a node, with a key of its own. */
 export async function instanceOn(node: NodeIdentity, instance = "hello@2", nowMs = FOUNDED_MS): Promise<Credentials> {
-  const key = createInstanceKey();
+  const key = createKeyPair();
   const [service = instance] = instance.split("@");
   const issued = await node.issueInstance({ publicKey: key.publicKey, service, instance }, nowMs);
   return createCredentials(key, issued, node.authorityPem, nowMs);
