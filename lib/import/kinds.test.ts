@@ -37,6 +37,13 @@ function imported(files: Files): string {
   return [...planned.map(({ text }) => text.replaceAll('", "', " ")), ...todos].join("\n");
 }
 
+test("an import accepts its earlier settings without `disposable`", () => {
+  imported({ "public/index.php": "", artisan: "" });
+  const earlier = project.text("cell.toml")!.replace(/^# Caches.*\ndisposable = .*\n/m, "");
+  expect(earlier).not.toContain("disposable");
+  expect(imported({ "cell.toml": earlier })).not.toContain("disposable");
+});
+
 test.each<[string, Files, string[]]>([
   ["Next in a workspace of pnpm", {
     "../pnpm-lock.yaml": "",

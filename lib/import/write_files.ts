@@ -14,10 +14,13 @@ export interface PlannedFile {
 
 /** Formats the files of a proposal, and compares them with the existing ones. */
 export function planFiles(project: ProjectFolder, { files, otherFiles = [], keepsFiles }: Proposal): PlannedFile[] {
-  const formatted = files.map(({ folder, settings }) => ({
-    path: relative(project.path, configFile(join(project.path, folder))),
-    text: tomlText(settings),
-  }));
+  const formatted = files.map(({ folder, settings }) => {
+    const path = relative(project.path, configFile(join(project.path, folder)));
+    const found = tolerating(CellError, () => project.text(path));
+    // Cell 0.4.0 wrote no `disposable`, and its nodes refuse the key. A file without it is not out of date.
+    const lacksDisposable = found !== undefined && !/^disposable\b/m.test(found);
+    return { path, text: tomlText(settings.filter(({ key }) => key !== "disposable" || !lacksDisposable)) };
+  });
   return [...formatted, ...otherFiles].map(({ path, text }) => {
     const file = join(project.path, path);
     if (orElse(() => lstatSync(file), undefined) === undefined) return { path, text, state: "new" };
