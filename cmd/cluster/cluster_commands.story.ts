@@ -532,10 +532,10 @@ test("deploy --on sends the package there and follows it there", async () => {
   const deployed = await cluster.cell(["deploy", "hello.ts", "-i", "2", "--on", "vps"]);
   expect(deployed).toMatchObject({ exit: 0, stdout: "" });
   expect(deployed.stderr).toContain("hello is deployed on vps: release 1, 2 instances up");
-  const [{ args: [request] } = { args: [] }] = cluster.askedOf("deploy", "vps");
+  const [{ args: [request] } = { args: [] }] = cluster.askedOf("deployScaled", "vps");
   const { package: sha256 } = request as { package: string };
   expect(cluster.agent("vps").packages.get(sha256)).toBeGreaterThan(100);
-  expect(cluster.askedOf("deploy")).toHaveLength(1);
+  expect(cluster.askedOf("deployScaled")).toHaveLength(1);
 });
 
 const SPREAD = ["deploy", "gateway", "--spread", "node", "-i", "3"];
@@ -544,7 +544,7 @@ test("deploy --spread gives every node that is alive its share of a role, and sa
   cluster.agent("mute").services.set("gateway", 1);
   const { exit, stderr } = await cluster.cell(["deploy", "gateway", "--spread=region", "--replicas=5", "--min=3"]);
   expect(exit).toBe(0);
-  expect(cluster.askedOf("deploy").map(({ node, args: [request] }) => [node, request]).sort()).toMatchObject([
+  expect(cluster.askedOf("deployScaled").map(({ node, args: [request] }) => [node, request]).sort()).toMatchObject([
     ["board", { replicas: 1, minReplicas: 1 }],
     ["pi", { replicas: 2, minReplicas: 1 }],
     ["vps", { replicas: 2, minReplicas: 1 }],
@@ -563,7 +563,7 @@ test("deploy --spread gives a share to a node that refutes its suspicion at once
     return pi.members().map((member) => member.name === "vps" ? { ...member, state } : member);
   };
   expect((await cluster.cell(SPREAD)).exit).toBe(0);
-  expect(cluster.askedOf("deploy").map(({ node }) => node).sort()).toEqual(["board", "pi", "vps"]);
+  expect(cluster.askedOf("deployScaled").map(({ node }) => node).sort()).toEqual(["board", "pi", "vps"]);
 });
 
 test("when a node fails, the error says which and why, and what was done on the others", async () => {
@@ -600,7 +600,7 @@ test("a node that would refuse a role stops the deploy before any node has chang
     throw new CellError("FAILED_PRECONDITION", "no room");
   };
   expect(await cluster.cell(SPREAD)).toMatchObject({ exit: 1, stderr: expect.stringContaining("vps: no room") });
-  expect(cluster.askedOf("deploy")).toEqual([]);
+  expect(cluster.askedOf("deployScaled")).toEqual([]);
 });
 
 test("options of deploy that contradict each other are wrong usage", async () => {
@@ -617,7 +617,7 @@ test("options of deploy that contradict each other are wrong usage", async () =>
     const refused = await cluster.cell(["deploy", "gateway", ...args]);
     expect(refused, args.join(" ")).toMatchObject({ exit: 2, stdout: "", stderr: expect.stringContaining(message) });
   }
-  expect(cluster.askedOf("deploy")).toEqual([]);
+  expect(cluster.askedOf("deployScaled")).toEqual([]);
 });
 
 test("completion offers nodes, tokens, and what runs on other nodes", async () => {

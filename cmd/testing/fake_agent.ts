@@ -169,7 +169,8 @@ export class FakeAgent {
   deploy({ service, replicas = 1 }: DeployRequest): unknown {
     const isNew = !this.services.has(service);
     this.services.set(service, replicas);
-    if (!isNew) this.#swapped.add(service);
+    if (isNew) this.#swapped.delete(service);
+    else this.#swapped.add(service);
     return { service, release: isNew ? 1 : 2, action: isNew ? "created" : "swapping", species: SPECIES };
   }
 
