@@ -9,6 +9,7 @@ const OWN_LOOPS = {
     "cmd/cluster/agent_watch_loops.ts",
     "cmd/observe/merged_logs/merged_lines.ts",
     "cmd/observe/merged_logs/merged_lines.ts",
+    "cmd/observe/top.ts",
     "lib/agent/orchestration/species/species_monitor.ts",
     "lib/fleet/fleet_driver.ts",
     "lib/fleet/fleet_service.ts",

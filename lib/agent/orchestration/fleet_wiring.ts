@@ -261,8 +261,10 @@ export class FleetWiring {
       fenceOf: (name) => this.leases.fenceOf(name),
       packagesOf: (name) => this.packagesOf(name),
     });
-    const phase = this.fleet.desiredState(service)?.code.phase;
-    const isRollingOut = phase && phase === "rolling";
+    const state = this.fleet.desiredState(service);
+    // The first release of a pinned service has no trial whose end would prove it.
+    const isTried = state !== undefined && !(isPinned(state.size) && state.code.releases.length === 1);
+    const isRollingOut = isTried ? state.code.phase === "rolling" : undefined;
     return { ...variables, ...provenVariables(release, isRollingOut) };
   }
 

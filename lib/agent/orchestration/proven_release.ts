@@ -4,7 +4,7 @@ import { openingTimeMs, packageManifest, programSettings, releaseSettings } from
 import { PROVEN_VARIABLE } from "../../service/agent_api/mod.ts";
 import type { ReleaseCode, StoredRelease } from "../../state/mod.ts";
 
-/** Returns `PROVEN_VARIABLE` if it applies. `isRollingOut` is undefined unless the cluster has the service. */
+/** Returns `PROVEN_VARIABLE` if it applies. `isRollingOut` is undefined unless the cluster tries the release. */
 export function provenVariables(
   { package: sha256, role, createdAt = new Date() }: ReleaseCode & Partial<StoredRelease>,
   isRollingOut: boolean | undefined,
