@@ -206,7 +206,7 @@ export class EventHubAdapter {
     const isMember = (id: string): boolean => members.has(id) || id === fleet.view!.self.id;
     // No other node takes the handlers of a pinned service over.
     if (isPinned(plan.size) && !plan.size.pinned.some(({ node }) => isMember(node))) return "not kept";
-    if (packages.includes(plan.releases[0]!.package)) return "unchanged";
+    if (!isPinned(plan.size) && packages.includes(plan.releases[0]!.package)) return "unchanged";
     const holders = [...plan.reports].filter(([id]) => isMember(id));
     if (holders.some(([, { status }]) => status.up > 0)) return "running";
     return holders.some(([, { status }]) => status.isHeld) ? "placed" : "unplaced";

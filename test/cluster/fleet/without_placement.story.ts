@@ -121,6 +121,6 @@ test("after a node is removed, its services can be scaled and deployed anew", as
   await ann.ok(["scale", "twin", "2"]);
   expect(await ann.ask<KeptService>("kept", "twin")).toMatchObject({ up: 2 });
   ann.write("cell.toml", "[cell]\n");
-  await ann.deploy("solo", source("v3"), [...QUICK, "--env", "COLOR=blue"]);
+  await ann.deploy("solo", source("v3"), [...QUICK, "--env", "COLOR=blue", "--yes"]);
   expect(await ann.call<string>("solo", "settings")).toBe("v3,blue,");
 });
