@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { CellError, decodeLossily, errorCode, markedEncoding } from "../../lib/base/mod.ts";
+import { CellError, decodeLossily, errorCode, markedEncoding, orThrow } from "../../lib/base/mod.ts";
 import {
   type EmbeddedBounds,
   embeddedBoundsOf,
@@ -93,12 +93,10 @@ export class ClientFile {
   }
 
   #attempt<Result>(doing: string, action: () => Result): Result {
-    try {
-      return action();
-    } catch (error) {
-      const why = errorCode(error) === "ENOTDIR" ? "a part of its path is a file" : (error as Error).message;
-      throw new CellError("FAILED_PRECONDITION", `${doing} ${this.path}: ${why}`, { cause: error });
-    }
+    return orThrow(action, (error) => {
+      const why = errorCode(error) === "ENOTDIR" ? "a part of its path is a file" : error.message;
+      return new CellError("FAILED_PRECONDITION", `${doing} ${this.path}: ${why}`, { cause: error });
+    });
   }
 }
 

@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
+import { mkdtempDisposableSync, statSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { answerWithin, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
@@ -51,8 +51,10 @@ export function command(): AnyCommand {
     .addOption(new Option("--json", "print { passed, failed, skipped, failures }").conflicts("watch"))
     .action(
       async (paths, { filter, watch, timeout, coverage, updateSnapshots, json, ...given }) => {
-        using stack = new DisposableStack();
-        const junit = given.junit ?? (json && join(temporaryFolder(stack), "report.xml"));
+        using folder = json && given.junit === undefined
+          ? mkdtempDisposableSync(join(tmpdir(), "cell-test-"))
+          : undefined;
+        const junit = given.junit ?? (folder && join(folder.path, "report.xml"));
         const places = paths.length === 0 ? ["."] : paths;
         warnUntrustedFiles(places);
         const { command, env, runtimeOptions } = await testCommand(paths, [
@@ -101,10 +103,6 @@ export function command(): AnyCommand {
         if (json) await printJson(testReportOf(textIfReadable(junit!) ?? "", runner.exitCode === EXIT.ok));
       },
     );
-}
-
-function temporaryFolder(stack: DisposableStack): string {
-  return stack.adopt(mkdtempSync(join(tmpdir(), "cell-test-")), (folder) => rmSync(folder, { recursive: true }));
 }
 
 /** Ends a runner that hangs in a macro, and throws `error`. A runner that has ended by itself keeps its result. */

@@ -4,7 +4,7 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { amend, type AmendOptions } from "./signed_history_update.ts";
 import { parsePublicKey } from "./parse_public_key.ts";
@@ -12,7 +12,7 @@ import { VOUCH_MS_MAX } from "./vouch.ts";
 
 const LINE_COLUMNS: readonly Column[] = [
   { title: "LINE", align: "right" },
-  ...["TIME", "RECORD", "PACKAGE"].map((title): Column => ({ title, align: "left" })),
+  ...leftColumns(["TIME", "RECORD", "PACKAGE"]),
 ];
 
 /** The options of the `cell registry key` subcommands that are signed with the author's root (authority) key. */

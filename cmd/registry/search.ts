@@ -5,15 +5,13 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { countWithin } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left" },
   { title: "RELEASE", align: "right" },
-  { title: "AUTHOR", align: "left" },
-  { title: "PUBLISHED", align: "left" },
-  { title: "ABOUT", align: "left" },
+  ...leftColumns(["AUTHOR", "PUBLISHED", "ABOUT"]),
 ];
 const LIMIT_DEFAULT = 20;
 const LIMIT_MAX = 1_000_000;

@@ -4,10 +4,10 @@ import { asUsage } from "../options/as_usage.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
-const COLUMNS: readonly Column[] = ["NAME", "AUTHORITY", "MIRRORS"].map((title) => ({ title, align: "left" }));
+const COLUMNS = leftColumns(["NAME", "AUTHORITY", "MIRRORS"]);
 
 /** `cell registry trust` */
 export function trustCommand(): AnyCommand {

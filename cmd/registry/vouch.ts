@@ -23,11 +23,9 @@ export function vouchCommand(): AnyCommand {
     .addOption(mirrorOption("push here, beside the mirrors of earlier releases"))
     .option("--json", "print { authority, lines, mirrors }")
     .action(async (service, key, options) => {
-      const [{ amend }, { parsePublicKey }, registry] = await Promise.all([
-        import("./signed_history_update.ts"),
-        import("./parse_public_key.ts"),
-        import("../../lib/registry/mod.ts"),
-      ]);
+      const { amend } = await import("./signed_history_update.ts");
+      const { parsePublicKey } = await import("./parse_public_key.ts");
+      const registry = await import("../../lib/registry/mod.ts");
       const vouch = registry.vouchFor(service, parsePublicKey(key), options.for, Date.now());
       await amend(
         `vouching for a host of ${service}`,

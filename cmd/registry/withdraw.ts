@@ -16,10 +16,8 @@ export function withdrawCommand(): AnyCommand {
     .addOption(mirrorOption("push here, beside the mirrors of earlier releases"))
     .option("--json", "print { authority, lines, mirrors }")
     .action(async (service, release, options) => {
-      const [{ amend }, registry] = await Promise.all([
-        import("./signed_history_update.ts"),
-        import("../../lib/registry/mod.ts"),
-      ]);
+      const { amend } = await import("./signed_history_update.ts");
+      const registry = await import("../../lib/registry/mod.ts");
       await amend(
         `withdrawing ${service} ${release}`,
         options,

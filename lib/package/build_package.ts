@@ -32,9 +32,8 @@ import type { NativeCode } from "./native_code.ts";
 import type { FoundImage } from "./found_image.ts";
 import { recordImports } from "./record_imports.ts";
 import { programEvents, programSchema, withProxyMethods } from "../service/proxy_protocol/mod.ts";
-import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
+import { type ServiceIdentity, serviceSource, type SourceEntry, sourceFolder } from "./find_source_entry.ts";
 import { findSidecarImages, type FoundSidecar, sidecarWarnings, withSidecarVolumes } from "./sidecar_images.ts";
-import { sourceFolder } from "./source_folder.ts";
 import { lineFingerprints } from "./environment/mod.ts";
 import { withErrorPage } from "./error_page.ts";
 import { type DeployedImports, differOnlyInUnused } from "./unchanged_imports.ts";
@@ -197,24 +196,18 @@ async function buildFolder(
   const settings = programSettings(config);
   const schema = programSchema(name, settings);
   const events = programEvents(settings);
-  const stored = await store(
-    name,
-    options,
-    { config, hasConfig: source.hasConfig },
-    schema,
-    withErrorPage(code, source),
-    {
-      entry: settings.image?.reference ?? settings.command?.[0] ?? "",
-      ...image && { image: image.pinned },
-      ...sidecars.length > 0 &&
-        { sidecarImages: Object.fromEntries(sidecars.map(({ sidecar, pinned }) => [sidecar, pinned])) },
-      defaultClass: false,
-      origins: {},
-      remoteImports: {},
-      imports: {},
-      ...events && { events },
-    },
-  );
+  const { hasConfig } = source;
+  const stored = await store(name, options, { config, hasConfig }, schema, withErrorPage(code, source), {
+    entry: settings.image?.reference ?? settings.command?.[0] ?? "",
+    ...image && { image: image.pinned },
+    ...sidecars.length > 0 &&
+      { sidecarImages: Object.fromEntries(sidecars.map(({ sidecar, pinned }) => [sidecar, pinned])) },
+    defaultClass: false,
+    origins: {},
+    remoteImports: {},
+    imports: {},
+    ...events && { events },
+  });
   const warnings = [...code.warnings, ...checkoutWarnings(code), ...commandWarnings(config)];
   const { notes } = code;
   return {

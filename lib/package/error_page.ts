@@ -4,9 +4,8 @@ import { join, relative } from "node:path";
 import { CellError, KIB, orElse } from "../base/mod.ts";
 import { ERROR_PAGE_BYTES_MAX } from "../service/proxy_protocol/mod.ts";
 import { programSettings } from "./config/mod.ts";
-import type { ServiceIdentity } from "./find_source_entry.ts";
+import { type ServiceIdentity, sourceFolder } from "./find_source_entry.ts";
 import type { PackedCode } from "./unbundled/mod.ts";
-import { sourceFolder } from "./source_folder.ts";
 
 /** The page's name in a package. */
 export const ERROR_PAGE_FILE = "error_page.html";

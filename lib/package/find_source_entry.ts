@@ -18,7 +18,6 @@ import {
   withStaticRoot,
 } from "./config/mod.ts";
 import { serverFileIn } from "./format/mod.ts";
-import { sourceFolder } from "./source_folder.ts";
 
 /** A service's name, configuration and folder, which are known before its `[cell] build` runs. */
 export interface ServiceIdentity {
@@ -268,4 +267,15 @@ function sourcesIn(folder: string): string[] {
 /** Whether a path is a folder. False if it cannot be inspected; reading it as a file then reports why. */
 function isFolder(path: string): boolean {
   return orElse(() => statSync(path).isDirectory(), false);
+}
+
+/**
+ * Returns the folder that is built and packed, and to which the paths of the `cell.toml` are relative. Throws
+ * INVALID_ARGUMENT if `[cell] source` names no folder.
+ */
+export function sourceFolder({ folder, config: { source } }: { folder: string; config: ServiceConfig }): string {
+  if (source === undefined) return folder;
+  const path = resolve(realpathSync(folder), source);
+  if (orElse(() => statSync(path).isDirectory(), false)) return realpathSync(path);
+  throw new CellError("INVALID_ARGUMENT", `${configFile(folder)}: [cell] source: there is no folder ${path}`);
 }

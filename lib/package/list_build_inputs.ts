@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
-import { declareModule, type Schema } from "../schema/mod.ts";
+import { declaringModules, type Schema } from "../schema/mod.ts";
 import { readWithEvidence } from "../schema/typescript/mod.ts";
 import { foldersAbove } from "../host/file_trust/mod.ts";
 import { withProxyMethods } from "../service/proxy_protocol/mod.ts";
@@ -44,10 +44,7 @@ export async function listBuildInputs(
       "[cell] writable: a published service may be installed under any name, so it has to write by relative paths",
     );
   }
-  const remoteDeclarations = (service: string): string | undefined => {
-    const schema = schemas(service);
-    return schema && declareModule({ ...schema, name: service });
-  };
+  const remoteDeclarations = declaringModules(schemas);
   const { result, evidence, remotes, configFile } = await readWithEvidence(file, { name, remoteDeclarations });
   const options = result.runtimeOptions ?? {};
   const graph = await bundle(file, options);

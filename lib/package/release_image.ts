@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { orElse, setBounded } from "../base/mod.ts";
 import type { ImageRequest } from "../service/agent_api/mod.ts";
-import { imagesOfPackage } from "./config/mod.ts";
+import type { ImageSettings } from "../service/proxy_protocol/mod.ts";
+import { imagesOfPackage, programSettings } from "./config/mod.ts";
 import { packageManifest, packagePath } from "./store/mod.ts";
 
 /** An image that a release has pinned. */
@@ -37,4 +38,9 @@ export function digestsOf(packages: Iterable<string>): { digests: Set<string>; u
     }
   }
   return { digests, unreadable };
+}
+
+/** The image's settings of a stored package; undefined if it has no image, or cannot be read. */
+export function imageOfPackage(sha256: string): ImageSettings | undefined {
+  return orElse(() => programSettings(packageManifest(sha256)).image, undefined);
 }

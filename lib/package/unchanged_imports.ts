@@ -1,4 +1,4 @@
-import { type Definitions, partsOf, type Schema, type Type } from "../schema/mod.ts";
+import { definitionsReached, type Schema, typesOfMethod } from "../schema/mod.ts";
 import type { PackageManifest } from "./format/mod.ts";
 
 /** The schemas that a package has of the services that it imports. */
@@ -24,14 +24,6 @@ export function differOnlyInUnused(
 function usedPart(schema: Schema, names: readonly string[] | undefined): unknown {
   if (names === undefined || names.includes("*") || names.includes("default")) return schema;
   const methods = Object.entries(schema.methods).filter(([name]) => names.includes(name));
-  const types: Definitions = {};
-  const due: Type[] = methods.flatMap(([, { params, result }]) => [result, ...params.map(({ type }) => type)]);
-  for (const type of due) {
-    if (type.kind !== "ref") due.push(...partsOf(type));
-    else if (!Object.hasOwn(types, type.name)) {
-      types[type.name] = schema.types[type.name]!;
-      due.push(types[type.name]!.type);
-    }
-  }
-  return { methods, types };
+  const roots = methods.flatMap(([, method]) => typesOfMethod(method));
+  return { methods, types: definitionsReached(roots, (name) => schema.types[name]!) };
 }

@@ -82,13 +82,8 @@ async function create(name: string | undefined, root: string, template: Template
     // Remove the partial result: a leftover file would block the next attempt, and may be empty.
     for (const path of created) rmSync(path, { force: true });
     if (error instanceof CellError) throw error;
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `making the ${template.kind} ${name ?? `of ${root}`}: ${toCellError(error).message}`,
-      {
-        cause: error,
-      },
-    );
+    const attempt = `making the ${template.kind} ${name ?? `of ${root}`}`;
+    throw new CellError("FAILED_PRECONDITION", `${attempt}: ${toCellError(error).message}`, { cause: error });
   }
 }
 
@@ -123,17 +118,13 @@ async function writeTemplate(
   // Do not write `node_modules/cell` into a folder that other users can write to, since their programs would import it
   // too.
   if (!canOthersAddTo(project, usersThatCount(file))) await provideSdk(project, file);
-  if (kind === "application") await recordTemplateTypes(root);
+  // Declare the services for each other, so that `tsc` passes before the first `cell check`.
+  if (kind === "application") await recordAppTypes(typedEntries(findServiceFolders(root)), async () => undefined);
   const configFile = kept.length === 0 ? undefined : configFileOf(file);
   const editor = configFile === undefined
     ? {}
     : await pointToTypes(project, await readProjectConfig(configFile), realpathSync(file));
   return { file, created: [...created, ...[editor.created ?? []].flat()], kept, advice: editor.advice };
-}
-
-/** Declares the services of a new application for each other, so that `tsc` passes before the first `cell check`. */
-async function recordTemplateTypes(root: string): Promise<void> {
-  await recordAppTypes(typedEntries(findServiceFolders(root)), () => Promise.resolve(undefined));
 }
 
 /** Throws if `.cell` belongs to another user. In a shared folder, its contents could point anywhere. */

@@ -1,13 +1,10 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { CellError, decodeText, errorCode, SECOND, succeeds } from "../base/mod.ts";
+import { CellError, decodeText, errorCode, succeeds } from "../base/mod.ts";
 import { configOf, sourceEntry } from "../package/mod.ts";
 import { parseSchema, type Schema } from "../schema/mod.ts";
-import { connectService, isOpenName, keyedName, parseOpenName, readSchema, signedSchema } from "../service/mod.ts";
-import { withoutProxyMethods } from "../service/proxy_protocol/mod.ts";
-
-/** The timeout for connecting to a running service. */
-const CONNECT_TIMEOUT_MS = 10 * SECOND;
+import { isOpenName, keyedName, parseOpenName, readSchema } from "../service/mod.ts";
+import { serviceSchema } from "./check/mod.ts";
 
 const DOCUMENT_NAME = /\.json$/i;
 const SOURCE_NAME = /\.[cm]?[jt]sx?$/;
@@ -37,9 +34,7 @@ export interface SchemaSource {
 export async function schemaOf(reference: string, schemaCommand: readonly string[]): Promise<SchemaSource> {
   if (DOCUMENT_NAME.test(reference)) return { kind: "document", schema: readDocument(reference), path: reference };
   if (isFile(reference)) return await readSource(reference, schemaCommand);
-  if (isOpenName(reference)) return { kind: "service", schema: await signedSchema(reference) };
-  await using service = await connectService(reference, { timeoutMs: CONNECT_TIMEOUT_MS });
-  return { kind: "service", schema: withoutProxyMethods(await service.schema()) };
+  return { kind: "service", schema: await serviceSchema(reference) };
 }
 
 /** Whether a reference means a TypeScript file, or the folder of one. AUTHOR/SERVICE does if it exists, or names no author. */

@@ -30,6 +30,7 @@ export * from "./events/mod.ts";
 export {
   type Annotations,
   type Definitions,
+  definitionsReached,
   type MacroAnswer,
   type MacroInput,
   type Method,
@@ -41,6 +42,7 @@ export {
   type Schema,
   type Type,
   type TypeOf,
+  typesOfMethod,
   typeText,
   unionMembers,
 } from "./types/mod.ts";

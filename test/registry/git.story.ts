@@ -88,7 +88,7 @@ test("a stranger's address waits while the most such reads run, and the user's o
   };
   const reads = Promise.allSettled(
     [...Array(ANONYMOUS_JOBS_MAX).fill(silent.url), waiting.url].map((url) =>
-      new RemoteGitRepository(parseGitAddress(url), { isAnonymous: true }).read(MAIN, [""], abort.signal)
+      new RemoteGitRepository(parseGitAddress(url), { isAnonymous: true }).readFirst([MAIN], [""], abort.signal)
     ),
   );
   await full.promise;
@@ -101,7 +101,7 @@ test("a stranger's address waits while the most such reads run, and the user's o
 test("a read ends with its signal, while the server is silent", async () => {
   const abort = new AbortController();
   server.interfere = () => new Promise(() => abort.abort(new Error("enough")));
-  await expect(create().repository.read(MAIN, [""], abort.signal)).rejects.toThrow("enough");
+  await expect(create().repository.readFirst([MAIN], [""], abort.signal)).rejects.toThrow("enough");
 });
 
 test("a hook's message loses its control characters and the password", async () => {

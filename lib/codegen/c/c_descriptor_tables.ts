@@ -18,8 +18,7 @@ export class CTables {
 
   /** Returns a C expression that points to a shape's descriptor. */
   pointer(shape: Shape): string {
-    if (!this.#indexes.has(shape)) this.#indexes.set(shape, this.#indexes.size);
-    return `&${this.types.prefix}__types[${this.#indexes.get(shape)}]`;
+    return `&${this.types.prefix}__types[${this.#indexes.getOrInsert(shape, this.#indexes.size)}]`;
   }
 
   /** Generates the array of all requested descriptors, and of the descriptors that they point to. */

@@ -90,11 +90,8 @@ export class CTypes {
 
   /** Allocates a global identifier. The same key always returns the same name. */
   #global(key: unknown, wanted: string, words: string): string {
-    let name = this.#names.get(key);
-    if (name === undefined) {
-      const suffix = LIBRARY_FAMILIES.test(wanted) || MEMBER_MACROS.test(wanted) ? "_" : "";
-      this.#names.set(key, name = this.#scope.claim(asciiName(wanted) + suffix, words));
-    }
+    const suffix = LIBRARY_FAMILIES.test(wanted) || MEMBER_MACROS.test(wanted) ? "_" : "";
+    const name = this.#names.getOrInsertComputed(key, () => this.#scope.claim(asciiName(wanted) + suffix, words));
     this.#globals.add(name);
     return name;
   }

@@ -15,7 +15,7 @@
  * `embedded/` has the client for microcontrollers, which shares only the names and the syntax with this one.
  */
 import { type Language, type Lines, lines, type Model } from "../model/mod.ts";
-import { cPrefix, inCpp } from "./c_file.ts";
+import { cPrefix, singleHeader, versioned } from "./c_file.ts";
 import { type CFunction, clientFunctions, methodFunctions, serviceTables } from "./c_functions.ts";
 import { cRuntime, sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";
@@ -61,26 +61,17 @@ export function cClient(
     "",
     guarded("CELL_SHARED_TYPES", sharedDeclarations()),
     "",
-    guarded(`${macro}_CLIENT_H`, [
-      inCpp('extern "C" {'),
+    singleHeader(macro, [
       "",
       `typedef struct ${types.clientName} ${types.clientName};`,
       typeDeclarations(model, types),
       functions.map((each) => ["", declarationOf(each)]),
-      "",
-      inCpp("}"),
+    ], [
+      runtimeOnce(),
+      descriptions,
+      service,
+      functions.map(({ signature, body, helper }) => [helper && ["", helper], "", block(signature, body)]),
     ]),
-    "",
-    `#if defined(${macro}_IMPLEMENTATION) && !defined(${macro}_CLIENT_C)`,
-    `#define ${macro}_CLIENT_C`,
-    "",
-    runtimeOnce(),
-    descriptions,
-    service,
-    functions.map(({ signature, body, helper }) => [helper && ["", helper], "", block(signature, body)]),
-    "",
-    "#endif",
-    "",
   );
   return { text, types };
 }
@@ -113,15 +104,5 @@ function declarationOf({ doc, signature, typedef }: CFunction): Lines {
  */
 function runtimeOnce(): Lines {
   const runtime = cRuntime();
-  const version = `0x${Bun.hash.crc32(runtime).toString(16)}`;
-  return [
-    "#ifndef CELL__RUNTIME",
-    `#define CELL__RUNTIME ${version}`,
-    "",
-    runtime,
-    "",
-    `#elif CELL__RUNTIME != ${version}`,
-    '#error "these clients are from different versions of cell: generate them again, or implement each in a file of its own"',
-    "#endif",
-  ];
+  return versioned("CELL__RUNTIME", runtime, runtime, "generate them again, or implement each in a file of its own");
 }

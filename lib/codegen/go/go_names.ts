@@ -104,13 +104,12 @@ export class GoNames {
   }
 
   #internal(wanted: string): string {
-    let name = this.#internals.get(wanted);
-    if (name === undefined) {
-      for (name = wanted; this.#internalNames.has(name);) name += "_";
-      this.#internals.set(wanted, name);
+    return this.#internals.getOrInsertComputed(wanted, () => {
+      let name = wanted;
+      while (this.#internalNames.has(name)) name += "_";
       this.#internalNames.add(name);
-    }
-    return name;
+      return name;
+    });
   }
 
   /** Returns the names of a method's parameters. Call it after requesting the names that the method's body uses. */

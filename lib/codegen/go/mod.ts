@@ -7,7 +7,7 @@
  *
  * `runtime/` is a Go package that `go vet` checks. `go_runtime.ts` joins its files. The output is as gofmt writes it.
  */
-import { CellError, jsonText } from "../../base/mod.ts";
+import { jsonText } from "../../base/mod.ts";
 import {
   type Declaration,
   indented,
@@ -17,6 +17,7 @@ import {
   lines,
   type Model,
   type RecursiveShape,
+  refuse,
 } from "../model/mod.ts";
 import { clientType, methodTables } from "./go_client.ts";
 import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
@@ -44,8 +45,7 @@ export const go: Language = {
 
 function generate(model: Model, { packageName = defaultPackage(model.name), warn }: LanguageOptions): string {
   if (!isPackageName(packageName)) {
-    const message = `--package: expected the name of a Go package, such as orders, found ${jsonText(packageName)}`;
-    throw new CellError("INVALID_ARGUMENT", message);
+    refuse(`--package: expected the name of a Go package, such as orders, found ${jsonText(packageName)}`);
   }
   const names = new GoNames(model, warn);
   const declared = model.declarations.map((declaration) => declarationOf(declaration, names));

@@ -8,8 +8,8 @@
  * `runtime/` compiles by itself. `java_runtime.ts` joins its files. Its types are called `Cell...` and `Wire...`, which
  * leaves the common words to the service.
  */
-import { CellError, jsonText } from "../../base/mod.ts";
-import { type Language, type LanguageOptions, type Lines, lines, type Model } from "../model/mod.ts";
+import { jsonText } from "../../base/mod.ts";
+import { type Language, type LanguageOptions, type Lines, lines, type Model, refuse } from "../model/mod.ts";
 import { clientMembers, methodTable } from "./java_client.ts";
 import { typesOf } from "./java_declarations.ts";
 import { clientName, JavaNames } from "./java_names.ts";
@@ -32,8 +32,9 @@ export const java: Language = {
 
 function generate(model: Model, { packageName, warn }: LanguageOptions): string {
   if (packageName !== undefined && !isPackageName(packageName)) {
-    const expected = "the name of a Java package, such as com.example.orders";
-    throw new CellError("INVALID_ARGUMENT", `--package: expected ${expected}, found ${jsonText(packageName)}`);
+    refuse(
+      `--package: expected the name of a Java package, such as com.example.orders, found ${jsonText(packageName)}`,
+    );
   }
   const names = new JavaNames(model, clientName(model), warn);
   const types = model.declarations.flatMap((declaration) => typesOf(declaration, names, warn));

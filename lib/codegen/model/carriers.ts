@@ -1,4 +1,4 @@
-import type { ObjectShape, Operation, Shape } from "./intermediate_model.ts";
+import { type ObjectShape, type Operation, partsOf, type Shape } from "./intermediate_model.ts";
 
 /**
  * Returns the objects that occur both in a result and in an argument. Only they need room for the fields of a newer
@@ -13,26 +13,6 @@ export function carriersOf(methods: readonly Operation[]): ObjectShape[] {
 
 function reachedFrom(roots: readonly Shape[]): Set<Shape> {
   const reached = new Set(roots);
-  for (const shape of reached) for (const part of partsOf(shape)) if (part !== undefined) reached.add(part);
+  for (const shape of reached) for (const part of partsOf(shape)) reached.add(part);
   return reached;
-}
-
-function partsOf(shape: Shape): (Shape | undefined)[] {
-  switch (shape.kind) {
-    case "list":
-      return [shape.items];
-    case "map":
-      return [shape.value];
-    case "nullable":
-    case "recursive":
-      return [shape.of];
-    case "object":
-      return [...shape.fields.map((field) => field.shape), shape.index];
-    case "tuple":
-      return [...shape.fields.map((field) => field.shape), shape.rest];
-    case "union":
-      return shape.variants.map((variant) => variant.shape);
-    default:
-      return [];
-  }
 }

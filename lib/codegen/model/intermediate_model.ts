@@ -284,3 +284,24 @@ export function isTextKey(key: Shape): boolean {
 export function hasField({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }
+
+/** The shapes of the values that a shape holds directly. The keys of a map do not count. */
+export function partsOf(shape: Shape): Shape[] {
+  switch (shape.kind) {
+    case "list":
+      return [shape.items];
+    case "map":
+      return [shape.value];
+    case "nullable":
+    case "recursive":
+      return [shape.of];
+    case "object":
+      return [...shape.fields.map((field) => field.shape), ...shape.index ? [shape.index] : []];
+    case "tuple":
+      return [...shape.fields.map((field) => field.shape), ...shape.rest ? [shape.rest] : []];
+    case "union":
+      return shape.variants.map((variant) => variant.shape);
+    default:
+      return [];
+  }
+}

@@ -6,6 +6,7 @@ import {
   lines,
   type Literal,
   type ObjectShape,
+  partsOf,
   recordOf,
   type Shape,
   type Slot,
@@ -232,10 +233,4 @@ function literalTypes(values: readonly Literal[]): string[] {
     ...fractions.map((value) => annotated("pydantic.StrictFloat", `_exactly(${value})`)),
     ...bigints ? [annotated(exactly(bigints), ...uncoerced(bigints), "_FROM_DIGITS", "_TO_DIGITS")] : [],
   ];
-}
-
-function partsOf(shape: Exclude<Declaration, ObjectShape>): Shape[] {
-  if (shape.kind === "tuple") return [...shape.fields.map((slot) => slot.shape), ...shape.rest ? [shape.rest] : []];
-  if (shape.kind === "union") return shape.variants.map((variant) => variant.shape);
-  return shape.kind === "recursive" ? [shape.of] : [];
 }

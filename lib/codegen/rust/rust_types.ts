@@ -4,6 +4,7 @@ import {
   type Declarations,
   type Lines,
   literalName,
+  partsOf,
   pascalCase,
   Scope,
   type Shape,
@@ -86,13 +87,9 @@ export class RustTypes {
   }
 
   name(shape: NamedShape): string {
-    let name = this.#names.get(shape);
-    if (name === undefined) {
-      const words = shape.kind === "constant" ? `literal ${literalName(shape.value)}` : shape.name;
-      this.#names.set(shape, name = this.#scope.claim(pascalCase(words), words));
-      this.used.add(shape);
-    }
-    return name;
+    this.used.add(shape);
+    const words = shape.kind === "constant" ? `literal ${literalName(shape.value)}` : shape.name;
+    return this.#names.getOrInsertComputed(shape, () => this.#scope.claim(pascalCase(words), words));
   }
 
   /** Returns unique identifiers for fields, parameters or methods. */
@@ -165,18 +162,7 @@ export class RustTypes {
 
 /** Returns the shapes that are written inline in a shape's Rust type, assuming that tuples are aliases. */
 function unnamedParts(shape: Shape): Shape[] {
-  switch (shape.kind) {
-    case "tuple":
-      return [...shape.fields.map((field) => field.shape), ...shape.rest === undefined ? [] : [shape.rest]];
-    case "list":
-      return [shape.items];
-    case "map":
-      return [shape.value];
-    case "nullable":
-      return [shape.of];
-    default:
-      return [];
-  }
+  return shape.kind === "tuple" || !("name" in shape) ? partsOf(shape) : [];
 }
 
 /** Whether the type of a shape implements `Ord`, as the key of a `BTreeMap` must. */

@@ -57,9 +57,7 @@ function moveInto({ notes }: Context, host: Service, job: Service, waiters: read
 
 /** Gives a job a service of its own, whose program does nothing. */
 function idleService(job: Service): Service {
-  const commands: Service["commands"] = new Map([["before_release", wholeCommand(job)], ["entrypoint", [
-    "sleep",
-    "3650d",
-  ]]]);
+  const idle = ["sleep", "3650d"];
+  const commands: Service["commands"] = new Map([["before_release", wholeCommand(job)], ["entrypoint", idle]]);
   return { ...job, commands, check: [], server: undefined, isJob: true };
 }

@@ -2,9 +2,9 @@ import type { Peer } from "../compose/mod.ts";
 
 /** The login that a server's image creates, as texts of a template. */
 interface Login {
-  readonly user: string | undefined;
+  readonly user?: string | undefined;
   readonly password: string | undefined;
-  readonly database: string | undefined;
+  readonly database?: string | undefined;
 }
 
 /** A kind of database server, as its clients name it. */
@@ -86,11 +86,7 @@ export const ENGINES: readonly Engine[] = [
     names: /REDIS|VALKEY/,
     drivers:
       /"(?:ioredis|redis|bull|bullmq)"|^\s*"?(?:rq|django-redis)\b|\[redis\]|go-redis|redigo|hibiken\/asynq|data-redis/m,
-    login: ({ setting }) => ({
-      user: undefined,
-      password: setting("--requirepass", "REDIS_PASSWORD", "VALKEY_PASSWORD"),
-      database: undefined,
-    }),
+    login: ({ setting }) => ({ password: setting("--requirepass", "REDIS_PASSWORD", "VALKEY_PASSWORD") }),
   },
   {
     title: "MongoDB",
@@ -101,7 +97,6 @@ export const ENGINES: readonly Engine[] = [
     login: ({ setting }) => ({
       user: setting("MONGO_INITDB_ROOT_USERNAME"),
       password: setting("MONGO_INITDB_ROOT_PASSWORD"),
-      database: undefined,
     }),
   },
 ];

@@ -1,5 +1,4 @@
 /** The input and the output of every kind of project: the folder that it reads, and the settings that it proposes. */
-export { ProjectFolder, validName } from "./project_folder.ts";
+export { assertNoLink, ProjectFolder, validName } from "./project_folder.ts";
 export * from "./proposal.ts";
 export { tomlText, tomlValue } from "./toml_text.ts";
-export { assertNoLink } from "./assert_no_link.ts";

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync, type Stats, statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { lstatSync, readdirSync, readFileSync, type Stats, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { attempting, CellError, COMMAND_SERVICE, decodeText, MIB, orElse, tolerating } from "../../base/mod.ts";
 import { isServiceName, NUCLEUS, serviceNameOf } from "../../host/home/mod.ts";
 
@@ -68,4 +68,15 @@ export function validName(text: string): string {
   const words = text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().replace(/[^a-z0-9]+/g, "-");
   const name = words.slice(0, NAME_LENGTH_MAX).replace(/^-|-$/g, "");
   return isServiceName(name) && name !== NUCLEUS && name !== COMMAND_SERVICE ? name : `app-${name}`.replace(/-$/, "");
+}
+
+/** Throws FAILED_PRECONDITION if a folder of the project, or one above it, is a link. */
+export function assertNoLink(project: ProjectFolder, folder: string): void {
+  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+    if (!lstatSync(join(project.path, path), { throwIfNoEntry: false })?.isSymbolicLink()) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${path} is a link, which may lead out of the project. Make it a folder`,
+    );
+  }
 }

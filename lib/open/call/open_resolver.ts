@@ -4,17 +4,17 @@ import {
   authorTitle,
   callDht,
   type History,
+  latestVouchesOf,
   openReleasesOf,
   type PublicKey,
   type PublishedRelease,
   registrySettings,
   stalenessOf,
 } from "../../registry/mod.ts";
-import type { OpenService } from "../../service/agent_api/mod.ts";
+import type { OpenService, VouchedHost } from "../../service/agent_api/mod.ts";
 import { announcedKeyOf, FollowedAuthor, offeredSchema, openNameOf, Refreshed } from "../host/mod.ts";
 import { fetchOpenRelease, noteUsed } from "../seed/mod.ts";
 import { type Sampler, samplingOf } from "./sampling.ts";
-import { unvouchedProblem, vouchedUntil } from "./vouch_status.ts";
 
 /** The maximum number of authors, and of services, that the agent remembers. */
 const REMEMBERED_MAX = 256;
@@ -166,4 +166,21 @@ function noHistory(title: string, lacksDht: boolean, error: CellError | undefine
 function noRelease(title: string): CellError {
   const advice = "Check the name, or ask its author to run: cell registry publish --open";
   return new CellError("NOT_FOUND", `looking for ${title}: it has no open release. ${advice}`);
+}
+
+/** The hosts for which the author vouches now, with the ends of their vouches. */
+function vouchedUntil(history: History, service: string, nowMs: number): VouchedHost[] {
+  return [...latestVouchesOf(history, service).values()]
+    .map(({ host, until }) => ({ key: host, until: new Date(until) }))
+    .filter(({ until }) => until.getTime() > nowMs);
+}
+
+/** Says why the author vouches for no host, and what to do. */
+function unvouchedProblem(history: History, service: string): string {
+  const why = latestVouchesOf(history, service).size === 0
+    ? "its author vouches for no host"
+    : `every vouch for a host has expired or was taken back, by this machine's date ${
+      new Date().toISOString().slice(0, 10)
+    }`;
+  return `${why}. The author runs: cell registry vouch ${service} HOST-KEY --for 1y`;
 }

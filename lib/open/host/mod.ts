@@ -19,8 +19,7 @@
 export { FollowedAuthor } from "./followed_author.ts";
 export { hostKeyText } from "./host_key.ts";
 export { HostProcess } from "./host_process.ts";
-export { announcedKeyOf, type Offer, openNameOf } from "./offer.ts";
-export { offeredSchema } from "./offered_schema.ts";
+export { announcedKeyOf, type Offer, offeredSchema, openNameOf } from "./offer.ts";
 export { OwnOffers, unofferedAdvice } from "./own_offers.ts";
 export { Refreshed } from "./refreshed.ts";
 export { runHost } from "./run_host.ts";

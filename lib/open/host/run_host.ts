@@ -4,7 +4,7 @@ import { HostAnnouncer } from "./host_announcer.ts";
 import { hostKey } from "./host_key.ts";
 import { HOST_PORT, HostPort, type TypedOffer } from "./host_port.ts";
 import type { PackagedOffer } from "./host_process.ts";
-import { offeredSchema } from "./offered_schema.ts";
+import { offeredSchema } from "./offer.ts";
 
 /** How often the host looks for a `dht` role that is new, and for announcements that are due. */
 const POLL_MS = 2 * SECOND;

@@ -3,8 +3,7 @@ import { authorityOf, authorTitle, knownAuthors, type PublicKey, storedHistory }
 import type { LendApi, Lending, LendLimits } from "../../service/agent_api/mod.ts";
 import { sightingsOf, standingReleases } from "./choose_release.ts";
 import { AuthorLending, type LenderPorts } from "./author_lending.ts";
-import { assertLimits } from "./lend_limits.ts";
-import { type LendingTerms, readLendings, storeLending } from "./lendings_file.ts";
+import { assertLimits, type LendingTerms, readLendings, storeLending } from "./lendings_file.ts";
 import { poolOf } from "./lent_name.ts";
 
 export type { LenderPorts };

@@ -1,14 +1,18 @@
 import { rmSync } from "node:fs";
-import { CellError, jsonText, SERVICE_NAME } from "../../base/mod.ts";
+import { CellError, jsonText, MIB, SERVICE_NAME } from "../../base/mod.ts";
 import { lendingsFile, registryDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { authorityOf, type PublicKey, readJsonFile } from "../../registry/mod.ts";
 import type { LendLimits } from "../../service/agent_api/mod.ts";
 import type { Offer } from "../host/mod.ts";
-import { assertLimits } from "./lend_limits.ts";
+import { LENT_INSTANCE_BYTES } from "../../host/sandbox/mod.ts";
 import { lentName, poolOf } from "./lent_name.ts";
 
 const VERSION = 1;
+/** With less, a worker would not start within its timeout. */
+const CPU_SHARE_MIN = 0.1;
+const CPU_SHARE_MAX = 1024;
+const DISK_BYTES_MIN = 16 * MIB;
 
 /** When this machine first saw a release. */
 export interface Sighting {
@@ -77,4 +81,15 @@ function checked({ authority, limits, isForSamples, watched, seen, offered }: St
     Object.values(seen).every(({ atMs, wasChosen }) => Number.isFinite(atMs) && typeof wasChosen === "boolean");
   if (!isWhole) throw new CellError("FAILED_PRECONDITION", `the entry of ${authority} is damaged`);
   return { authority: authorityOf(authority), limits, isForSamples: isForSamples === true, watched, seen, offered };
+}
+
+/** Throws INVALID_ARGUMENT for limits within which no service could run. */
+export function assertLimits({ memoryBytes, cpuShare, diskBytes }: LendLimits): void {
+  const isSize = (bytes: number, minimum: number): boolean => Number.isSafeInteger(bytes) && bytes >= minimum;
+  const wrong = (why: string): CellError => new CellError("INVALID_ARGUMENT", `lending: ${why}`);
+  if (!isSize(memoryBytes, LENT_INSTANCE_BYTES)) throw wrong(`--memory needs at least ${LENT_INSTANCE_BYTES / MIB}MiB`);
+  if (!isSize(diskBytes, DISK_BYTES_MIN)) throw wrong(`--disk needs at least ${DISK_BYTES_MIN / MIB}MiB`);
+  if (!Number.isFinite(cpuShare) || cpuShare < CPU_SHARE_MIN || cpuShare > CPU_SHARE_MAX) {
+    throw wrong(`--cpu needs ${100 * CPU_SHARE_MIN}% to ${100 * CPU_SHARE_MAX}%`);
+  }
 }

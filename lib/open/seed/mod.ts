@@ -11,6 +11,6 @@
  * **Seeds pull.** Each asks the others for the hash of their last line, and fetches a history only from those that have a
  * line which it lacks. Pushing was turned down, because the server would then take strangers' uploads.
  */
-export { fetchOpenRelease } from "./follow_author.ts";
+export { askEverybody, fetchOpenRelease } from "./follow_author.ts";
 export { Seeder } from "./seeder.ts";
 export { noteUsed, type UsedService } from "./used_services.ts";

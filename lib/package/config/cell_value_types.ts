@@ -1,6 +1,7 @@
 import {
   formatPublicKey,
   namesInTemplate,
+  orThrow,
   parseDurationMs,
   publicKeyIn,
   SECOND,
@@ -19,6 +20,7 @@ import {
   refined,
   showValue,
   text,
+  type TomlTable,
   type ValueType,
   wholeNumber,
 } from "../../host/toml/mod.ts";
@@ -59,17 +61,11 @@ export const ENVIRONMENT: ValueType<Record<string, string>> = {
   expected: 'a table such as { CURRENCY = "EUR" }',
   read(value) {
     if (!isTable(value)) return undefined;
-    const variables = Object.fromEntries(
-      Object.entries(value).map(([name, found]) => {
-        try {
-          const text = variableValue(name, found);
-          checkEnvironment({ [name]: text }, "setting it");
-          return [name, text];
-        } catch (error) {
-          throw new EntryError(name, toCellError(error).message);
-        }
-      }),
-    );
+    const variables = readEntries(value, (name, found) => {
+      const text = variableValue(name, found);
+      checkEnvironment({ [name]: text }, "setting it");
+      return [name, text];
+    });
     checkEnvironment(variables, "setting them");
     return variables;
   },
@@ -146,4 +142,15 @@ export function routingOption<Name extends keyof RoutingOptions>(
     names,
     read: (value) => [typeof value === "string" ? readText(value) : value].find(holds) as never,
   };
+}
+
+/** Reads each entry of a table. A failure is reported at the name of its entry. */
+export function readEntries<T>(
+  table: TomlTable,
+  read: (name: string, value: unknown) => [string, T],
+): Record<string, T> {
+  const entries = Object.entries(table).map(([name, value]) =>
+    orThrow(() => read(name, value), (error) => new EntryError(name, toCellError(error).message))
+  );
+  return Object.fromEntries(entries);
 }

@@ -1,9 +1,8 @@
 import { posix } from "node:path";
-import { hostMountsIn, PORT_MAX, toCellError } from "../../base/mod.ts";
+import { hostMountsIn, PORT_MAX } from "../../base/mod.ts";
 import {
   BOOLEAN,
   cellKey,
-  EntryError,
   isTable,
   listOf,
   parseValue,
@@ -14,7 +13,7 @@ import {
   wholeNumber,
 } from "../../host/toml/mod.ts";
 import { EXPOSED_PORTS_MAX, type SidecarImage } from "../../service/proxy_protocol/mod.ts";
-import { SERVICE_NAME } from "./cell_value_types.ts";
+import { readEntries, SERVICE_NAME } from "./cell_value_types.ts";
 import { COMMAND } from "./program_value_types.ts";
 import { DEVICES, parseMountSource } from "./host_paths.ts";
 
@@ -56,17 +55,13 @@ const MOUNTS: ValueType<Record<string, string>> = {
   read(value) {
     if (DOCKER_SOCKET.test(JSON.stringify(value))) throw new RangeError(NO_DOCKER_SOCKET);
     if (!isTable(value) || Object.keys(value).length > MOUNTS_MAX) return undefined;
-    const mounts: Record<string, string> = {};
-    for (const [written, source] of Object.entries(value)) {
-      try {
-        const target = parseValue(MOUNT_TARGET, written);
-        if (target in mounts) throw new RangeError(`${target} is named twice`);
-        mounts[target] = parseMountSource(source);
-      } catch (error) {
-        throw new EntryError(written, toCellError(error).message);
-      }
-    }
-    return mounts;
+    const targets = new Set<string>();
+    return readEntries(value, (written, source) => {
+      const target = parseValue(MOUNT_TARGET, written);
+      if (targets.has(target)) throw new RangeError(`${target} is named twice`);
+      targets.add(target);
+      return [target, parseMountSource(source)];
+    });
   },
 };
 
@@ -106,15 +101,10 @@ const SIDECARS: ValueType<Record<string, string[] | SidecarImage>> = {
   expected: `a table of at most ${SIDECARS_MAX} commands such as { jobs = ["bin/jobs"] }`,
   read(value) {
     if (!isTable(value) || Object.keys(value).length > SIDECARS_MAX) return undefined;
-    return Object.fromEntries(
-      Object.entries(value).map(([name, one]) => {
-        try {
-          return [parseValue(SERVICE_NAME, name), isTable(one) ? parseSidecarImage(one) : parseValue(COMMAND, one)];
-        } catch (error) {
-          throw new EntryError(name, toCellError(error).message);
-        }
-      }),
-    );
+    return readEntries(value, (name, one) => [
+      parseValue(SERVICE_NAME, name),
+      isTable(one) ? parseSidecarImage(one) : parseValue(COMMAND, one),
+    ]);
   },
 };
 

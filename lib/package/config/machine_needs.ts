@@ -17,13 +17,13 @@ import {
   STAGE_CONDITION,
   STAY_UP_CONDITION,
 } from "../../base/mod.ts";
-import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings, requiresInterception } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { type PackageManifest, PROGRAM_FORMAT, runsOn } from "../format/mod.ts";
 import { imagesOfPackage, sharedPlatforms } from "./package_images.ts";
 import { versionNeeds } from "./version_needs.ts";
-import { runsPythonCommand } from "./python_command.ts";
+import { runsPythonCommand } from "./program_settings.ts";
+import { beforeReleaseOf } from "./release_settings.ts";
 
 /** The variables of a service. */
 type Variables = { readonly [name: string]: string } | undefined;

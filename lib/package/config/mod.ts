@@ -1,11 +1,8 @@
 /** Reads `cell.toml`, and the settings that a manifest has kept of it. `cell_keys.ts` is the table of its keys. */
-export { isAppFolder } from "./app_folder.ts";
-export { beforeReleaseOf, scriptOf } from "./before_release.ts";
 export { CELL_KEYS } from "./cell_keys.ts";
 export { SERVICE_NAME } from "./cell_value_types.ts";
 export { parseHosts, SECRET_NAME } from "../../service/http_settings/mod.ts";
 export { type DataSettings, dataSettings, defaultDataSettings } from "./data_settings.ts";
-export { withDefaultSandbox } from "./default_sandbox.ts";
 export { IMAGE_HEALTH_CHECK } from "./health_keys.ts";
 export { type ImageDefaults, withImageDefaults } from "./image_defaults.ts";
 export * from "./package_images.ts";
@@ -21,8 +18,8 @@ export {
   publicPortsOf,
   withStaticRoot,
 } from "./program_settings.ts";
-export { MIN_COPIES_DEFAULT, withProtections } from "./protections.ts";
-export { openingTimeMs, releaseSettings } from "./release_settings.ts";
+export { MIN_COPIES_DEFAULT, withDefaultSandbox, withProtections } from "./protections.ts";
+export { beforeReleaseOf, openingTimeMs, releaseSettings, scriptOf } from "./release_settings.ts";
 export * from "./service_config.ts";
 export { settingTexts, type SettingValues } from "./setting_texts.ts";
 export { networkMembers, withPeers } from "./shared_network.ts";

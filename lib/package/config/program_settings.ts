@@ -1,7 +1,10 @@
+import { dirname, join } from "node:path";
 import { type KeyReader, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
 import type { ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import { cronProblem } from "../../schema/mod.ts";
 import { httpSettings } from "../../service/http_settings/mod.ts";
+import { PYTHON_ENVIRONMENT_MARK } from "../../base/mod.ts";
+import type { PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { imageSettings, writtenImageSettings } from "./image_settings.ts";
 import { assertSiteSettings } from "./site_settings.ts";
@@ -100,21 +103,16 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
   if (http === undefined) return settings;
   if (isTcp) throw reader.errorAt(["cell", "tcp"], "a service has [cell.http] or [cell.tcp], and this one has both");
   assertSiteSettings(reader, programSettings({ settings }), http);
+  const refused = (key: string, why: string): Error => reader.refused(["cell", "http", key], why);
   if (http.spa && http.static === undefined) {
-    throw reader.refused(
-      ["cell", "http", "spa"],
-      'it needs the folder of index.html. Write for example static = "dist"',
-    );
+    throw refused("spa", 'it needs the folder of index.html. Write for example static = "dist"');
   }
   if (http.methods === undefined) return settings;
   if (command !== undefined) {
-    throw reader.refused(
-      ["cell", "http", "methods"],
-      "only a TypeScript entry has methods, and this service has a command",
-    );
+    throw refused("methods", "only a TypeScript entry has methods, and this service has a command");
   }
   if (http.path !== "/" && !`${http.methods}/`.startsWith(`${http.path}/`)) {
-    throw reader.refused(["cell", "http", "methods"], `expected a path below ${http.path}, found ${http.methods}`);
+    throw refused("methods", `expected a path below ${http.path}, found ${http.methods}`);
   }
   return settings;
 }
@@ -129,18 +127,11 @@ function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
   if (command === undefined) {
     throw reader.refused(["cell", "cron"], `it needs a command. In TypeScript, write method({ cron: "${cron}" }, fn)`);
   }
-  if (http !== undefined || isTcp) {
-    throw reader.refused(
-      ["cell", "cron"],
-      "a scheduled program runs to its end, so it has no [cell.http] or [cell.tcp]",
-    );
-  }
-  if (ports !== undefined) {
-    throw reader.refused(["cell", "cron"], "a scheduled program runs to its end, so it has no [cell.ports]");
-  }
-  if (image?.sidecars !== undefined) {
-    throw reader.refused(["cell", "cron"], "a scheduled program runs to its end, so it has no sidecars");
-  }
+  const lacking = (what: string) =>
+    reader.refused(["cell", "cron"], `a scheduled program runs to its end, so it has no ${what}`);
+  if (http !== undefined || isTcp) throw lacking("[cell.http] or [cell.tcp]");
+  if (ports !== undefined) throw lacking("[cell.ports]");
+  if (image?.sidecars !== undefined) throw lacking("sidecars");
   const problem = cronProblem({ cron, timeZone });
   if (problem !== undefined) {
     if (problem.option === "cron") throw reader.refused(["cell", "cron"], problem.message);
@@ -159,4 +150,15 @@ function assertHealth(reader: KeyReader, { health, command, cron, image }: Progr
   if (image === undefined && health.command[0] === IMAGE_HEALTH_CHECK) {
     throw refused(`only an image has ${IMAGE_HEALTH_CHECK}`);
   }
+}
+
+/** Whether a package's command is one of its installed Python packages, such as gunicorn. */
+export function runsPythonCommand(manifest: PackageManifest): boolean {
+  const { tree, files, image } = manifest;
+  if (tree === undefined || image !== undefined) return false;
+  const word = programSettings(manifest).command?.[0];
+  if (word === undefined || /^python[\d.]*$/.test(word)) return false;
+  return tree.executables.some((name) =>
+    name.endsWith(`/bin/${word}`) && Object.hasOwn(files, join(dirname(dirname(name)), PYTHON_ENVIRONMENT_MARK))
+  );
 }

@@ -17,6 +17,7 @@ import {
   stricterPaths,
   stricterSandbox,
 } from "./stricter_values.ts";
+import type { ServiceConfig } from "./service_config.ts";
 
 /** The copies that a write waits for, unless `min_copies` or `stay_up` is set. */
 export const MIN_COPIES_DEFAULT = 2;
@@ -144,4 +145,14 @@ function assertNoBypass(manifest: Protections): void {
 
 function nameOf(path: string): string {
   return path === DATA_TABLE ? "[cell.data]" : path.split(".").at(-1)!;
+}
+
+/**
+ * Gives a configuration without `[cell.capsid]` the settings of an empty one. The package records them, because a
+ * stored package without them sees the whole machine. An image has that sandbox anyway, and so has a package of the
+ * registry, whose hash must not depend on the version that builds it.
+ */
+export function withDefaultSandbox(config: ServiceConfig): ServiceConfig {
+  if (config.capsid !== undefined || programSettings(config).image !== undefined) return config;
+  return { ...config, capsid: CAPSID_DEFAULTS };
 }

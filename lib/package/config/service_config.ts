@@ -1,5 +1,5 @@
 import { ruleFlaw, RULES, type ScalingRules } from "../../service/scaling_rules/mod.ts";
-import { attempting, decodeText, orThrow, publicKeyIn, toCellError, tolerating } from "../../base/mod.ts";
+import { attempting, decodeText, orElse, orThrow, publicKeyIn, toCellError, tolerating } from "../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../host/home/mod.ts";
 import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../../host/sandbox/mod.ts";
 import { readBoundedFile } from "../../host/sys/mod.ts";
@@ -7,8 +7,10 @@ import {
   findTomlFile,
   isTable,
   KeyReader,
+  parseToml,
   rowsOf,
   showValue,
+  valueAt,
   type Values,
   type WrittenSettings,
 } from "../../host/toml/mod.ts";
@@ -253,4 +255,10 @@ export function readConfigText(path: string): string | undefined {
  */
 export function hasBuildListOrSource({ build, source }: ServiceConfig): boolean {
   return Array.isArray(build?.[0]) || source !== undefined;
+}
+
+/** Whether `path` is a folder whose `cell.toml` has `[app]`. In a file that is not valid TOML, the header alone counts. */
+export function isAppFolder(path: string): boolean {
+  const text = orElse(() => readConfigText(configFile(path)), undefined) ?? "";
+  return orElse(() => isTable(valueAt(parseToml(text), ["app"])), /^\s*\[app\]/m.test(text));
 }

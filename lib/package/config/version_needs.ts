@@ -11,7 +11,7 @@ import { type CellKey, rowsOf, valuesOrDefaults, versionFor, type WrittenSetting
 import { type PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { PEERS_KEY } from "./network_keys.ts";
-import { runsPythonCommand } from "./python_command.ts";
+import { runsPythonCommand } from "./program_settings.ts";
 
 /** A version that a package needs. */
 export interface VersionNeed {

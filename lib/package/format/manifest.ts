@@ -180,7 +180,7 @@ function checked(value: unknown, path: string): PackageManifest {
     );
   }
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);
-  const service = text(fields, "service");
+  const service = text(fields["service"], "service");
   assertServiceName(service);
   // The loop below checks the hashes in place, because a copy of a large list takes many megabytes.
   const files = record(fields["files"], "files") as PackageManifest["files"];
@@ -206,8 +206,8 @@ function checked(value: unknown, path: string): PackageManifest {
     service,
     ...(fields["stage"] === undefined ? {} : { stage: stage(fields["stage"]) }),
     ...(fields["app"] === undefined ? {} : { app: app(fields["app"]) }),
-    entry: text(fields, "entry"),
-    species: text(fields, "species"),
+    entry: text(fields["entry"], "entry"),
+    species: text(fields["species"], "species"),
     defaultClass: fields["defaultClass"],
     origins: table(fields["origins"], "origins", origin),
     remoteImports: table(fields["remoteImports"], "remoteImports", nameList),
@@ -223,7 +223,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
     ...(fields["hasTemplates"] === true && { hasTemplates: true }),
-    ...(fields["variables"] !== undefined && { variables: table(fields["variables"], "variables", fingerprint) }),
+    ...(fields["variables"] !== undefined && { variables: table(fields["variables"], "variables", text) }),
     ...(fields["generatedSecrets"] !== undefined &&
       { generatedSecrets: nameList(fields["generatedSecrets"], "generatedSecrets") }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
@@ -242,11 +242,6 @@ function size(value: unknown): number {
   throw wrong("largeBytes", `at most ${PACKAGE_BYTES_MAX}`, value);
 }
 
-function fingerprint(value: unknown, where: string): string {
-  if (typeof value !== "string") throw wrong(where, "text", value);
-  return value;
-}
-
 function openName(value: unknown): string {
   if (typeof value === "string" && value.startsWith("ed25519:") && isOpenName(value)) return value;
   throw wrong("openImports", "names such as ed25519:KEY/SERVICE", value);
@@ -254,14 +249,14 @@ function openName(value: unknown): string {
 
 function stage(value: unknown): Stage {
   const fields = record(value, "stage");
-  const name = text(fields, "name");
+  const name = text(fields["name"], "name");
   assertStageName(name);
   return { name, shared: nameList(fields["shared"], "stage.shared") };
 }
 
 function app(value: unknown): AppNames {
   const fields = record(value, "app");
-  const name = text(fields, "name");
+  const name = text(fields["name"], "name");
   const prefixed = nameList(fields["prefixed"], "app.prefixed");
   for (const one of [name, ...prefixed]) assertServiceName(one);
   return { name, prefixed };
@@ -270,8 +265,8 @@ function app(value: unknown): AppNames {
 function origin(value: unknown, where: string): MethodOrigin {
   const fields = record(value, where);
   return {
-    export: text(fields, "export"),
-    ...(fields["member"] === undefined ? {} : { member: text(fields, "member") }),
+    export: text(fields["export"], "export"),
+    ...(fields["member"] === undefined ? {} : { member: text(fields["member"], "member") }),
   };
 }
 
@@ -290,9 +285,8 @@ function record(value: unknown, where: string): { [name: string]: unknown } {
   return value as { [name: string]: unknown };
 }
 
-function text(fields: { [name: string]: unknown }, name: string): string {
-  const value = fields[name];
-  if (typeof value !== "string") throw wrong(name, "text", value);
+function text(value: unknown, where: string): string {
+  if (typeof value !== "string") throw wrong(where, "text", value);
   return value;
 }
 

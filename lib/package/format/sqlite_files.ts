@@ -1,5 +1,6 @@
-import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { openSync, readSync, statSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 
 /** Matches the usual names of SQLite databases. */
 export const DATABASE_NAME: RegExp = /\.(?:db|sqlite3?)$/i;
@@ -21,8 +22,8 @@ export function isInWalMode(path: string): boolean {
 function headerOf(path: string): string {
   return orElse(() => {
     if (!statSync(path).isFile()) return "";
-    using stack = new DisposableStack();
+    using file = ownedFile(openSync(path, "r"));
     const head = Buffer.alloc(JOURNAL_MODE_OFFSET + 1);
-    return head.toString("latin1", 0, readSync(stack.adopt(openSync(path, "r"), closeSync), head));
+    return head.toString("latin1", 0, readSync(file.fd, head));
   }, "");
 }

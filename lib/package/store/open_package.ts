@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { CellError, MINUTE, orElse, setBounded, tolerating } from "../../base/mod.ts";
+import { CellError, MINUTE, orElse, orThrow, setBounded, tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import {
@@ -169,8 +169,7 @@ export function mayLeaveToWorkers(sha256: string): boolean {
 
 /** Whether work for each file of a package takes noticeable time and memory. */
 export function hasManyFiles({ files }: PackageManifest): boolean {
-  if (!fileCounts.has(files)) fileCounts.set(files, Object.keys(files).length);
-  return fileCounts.get(files)! >= MANY_FILES;
+  return fileCounts.getOrInsertComputed(files, () => Object.keys(files).length) >= MANY_FILES;
 }
 
 /** Records the parsed form of the manifest with this hash. The file in `path` is still hashed before it counts. */
@@ -182,7 +181,7 @@ export function noteParsed(path: string, sha256: string, manifest: PackageManife
 
 /** Records that all files of the package in `path` had the right hashes at a time. */
 export function noteVerified(path: string, atMs: number): void {
-  verified.add(path, { atMs });
+  verified.add(path, atMs);
 }
 
 function verifiedManifest(path: string, sha256: string): PackageManifest {
@@ -201,7 +200,7 @@ function verifiedManifest(path: string, sha256: string): PackageManifest {
   const bytes = verifiedBytes(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX);
   const manifest = known ?? parseManifest(new TextDecoder().decode(bytes), join(path, MANIFEST_FILE));
   if (known === undefined) noteParsed(path, sha256, manifest);
-  hashedManifests.add(path, { atMs });
+  hashedManifests.add(path, atMs);
   return manifest;
 }
 
@@ -237,11 +236,8 @@ function readPart<T>(folder: string, name: string, bytesMax: number, read: (file
 
 function readSchema(folder: string, { files }: PackageManifest): Schema {
   const text = new TextDecoder().decode(verifiedBytes(folder, SCHEMA_FILE, files[SCHEMA_FILE], SMALL_PACKAGE.bytesMax));
-  try {
-    return parseSchema(JSON.parse(text));
-  } catch (error) {
-    throw damaged(folder, SCHEMA_FILE, `it is no schema: ${(error as Error).message}`, error);
-  }
+  const noSchema = (error: Error) => damaged(folder, SCHEMA_FILE, `it is no schema: ${error.message}`, error);
+  return orThrow(() => parseSchema(JSON.parse(text)), noSchema);
 }
 
 /** Restores a tree's links and modes from its manifest. Archives and backups hold only plain files. */

@@ -20,7 +20,6 @@ import { MANIFEST_FILE, SCHEMA_FILE } from "../format/mod.ts";
 import { type DiskSteps, flush, flushFileSystem, inTurns, removal } from "./disk_steps.ts";
 import { hashing } from "./file_content.ts";
 import { noteVerified, packagePath, verification } from "./open_package.ts";
-import { temporaryName } from "./temporary_name.ts";
 
 /** A package's files are read-only, even for their owner. `openPackage` gives the mounts of an image their modes. */
 const FILE_MODE = 0o400;
@@ -29,6 +28,7 @@ const UNLINKABLE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 /** Each flush of a file waits for the drive, which takes milliseconds. More files than this are flushed together. */
 const SINGLE_FLUSHES_MAX = 200;
+const TEMPORARY_PREFIX = ".building-";
 
 /** The hash and folder of a stored package. */
 export interface StoredPackage {
@@ -75,7 +75,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
   }
 
   /** Creates a file in the draft, and opens it for writing. */
-  create(name: string): DraftFile {
+  create(name: string): Disposable & { write(bytes: Uint8Array): void } {
     const path = join(this.#folder, name);
     this.#attempt(() => this.#makeFolder(dirname(path)));
     const fd = this.#attempt(() => openSync(path, "wx", FILE_MODE));
@@ -249,11 +249,6 @@ export class PackageDraft implements Disposable, AsyncDisposable {
   }
 }
 
-/** A file of a package that is being written. */
-export interface DraftFile extends Disposable {
-  write(bytes: Uint8Array): void;
-}
-
 /** Makes later packages copy the files of this one instead of linking them. */
 export function forbidLinks(packageFolder: string): void {
   if (allowsLinks(packageFolder)) chmodSync(join(packageFolder, MANIFEST_FILE), UNLINKABLE_MODE);
@@ -282,4 +277,14 @@ function unwritable(packages: string, error: unknown): CellError {
   return new CellError("FAILED_PRECONDITION", `writing a package into ${packages}: ${message}. Nothing was changed.`, {
     cause: error,
   });
+}
+
+/** Returns a unique name for a folder in `packages/` that is being written or deleted. */
+export function temporaryName(): string {
+  return `${TEMPORARY_PREFIX}${process.pid}-${crypto.randomUUID().slice(0, 8)}`;
+}
+
+/** Whether a folder's name is from `temporaryName`. An interrupted build may leave such a folder behind. */
+export function isTemporaryName(name: string): boolean {
+  return name.startsWith(TEMPORARY_PREFIX);
 }

@@ -5,7 +5,7 @@ import { packagesDirectory } from "../../host/home/mod.ts";
 import { ownedFile, tryLockExclusive, tryLockShared } from "../../host/sys/mod.ts";
 import { MANIFEST_FILE, SMALL_PACKAGE } from "../format/mod.ts";
 import { removal } from "./disk_steps.ts";
-import { isTemporaryName, temporaryName } from "./temporary_name.ts";
+import { isTemporaryName, temporaryName } from "./package_draft.ts";
 
 /**
  * The minimum age of an unused package before it is pruned. A package is built some time before it is deployed, and a

@@ -8,22 +8,22 @@ const CLOCK_LAG_MS = 20 * MS;
 const ENTRIES_MAX = 32;
 
 /** Remembers when this process found a path intact, because each step of a deploy asks again. */
-export class RecentChecks<Result extends { readonly atMs: number }> {
-  readonly #byPath = new Map<string, Result>();
+export class RecentChecks {
+  readonly #atMs = new Map<string, number>();
 
-  add(path: string, result: Result): void {
-    setBounded(this.#byPath, path, result, ENTRIES_MAX);
+  add(path: string, atMs: number): void {
+    setBounded(this.#atMs, path, atMs, ENTRIES_MAX);
   }
 
-  /** Returns the last check of a path, unless it is too old. */
-  of(path: string): Result | undefined {
-    const result = this.#byPath.get(path);
-    const ageMs = Date.now() - (result?.atMs ?? -Infinity);
-    return ageMs >= 0 && ageMs < AGE_MS_MAX ? result : undefined;
+  /** Returns the time of the last check of a path, unless it is too old. */
+  of(path: string): number | undefined {
+    const atMs = this.#atMs.get(path);
+    const ageMs = Date.now() - (atMs ?? -Infinity);
+    return ageMs >= 0 && ageMs < AGE_MS_MAX ? atMs : undefined;
   }
 }
 
 /** Whether a file was not touched since a check. No program can set the time that this compares. */
-export function isUntouchedSince(check: { readonly atMs: number } | undefined, { ctimeMs }: Stats): boolean {
-  return check !== undefined && ctimeMs < check.atMs - CLOCK_LAG_MS;
+export function isUntouchedSince(checkedAtMs: number | undefined, { ctimeMs }: Stats): boolean {
+  return checkedAtMs !== undefined && ctimeMs < checkedAtMs - CLOCK_LAG_MS;
 }

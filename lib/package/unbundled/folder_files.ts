@@ -67,13 +67,11 @@ function isBackupKey(file: string): boolean {
  */
 export function gitignoreFilter(root: string): PathFilter {
   const rules = new Map<string, Ignore | undefined>();
-  const rulesOf = (folder: string): Ignore | undefined => {
-    if (!rules.has(folder)) {
+  const rulesOf = (folder: string): Ignore | undefined =>
+    rules.getOrInsertComputed(folder, () => {
       const text = textIfReadable(join(folder, ".gitignore"));
-      rules.set(folder, text ? ignore({ ignorecase: false, allowRelativePaths: true }).add(text) : undefined);
-    }
-    return rules.get(folder);
-  };
+      return text ? ignore({ ignorecase: false, allowRelativePaths: true }).add(text) : undefined;
+    });
   const isIgnored = (path: string, isFolder: boolean, top: string): boolean => {
     // The nearest .gitignore with a matching rule decides.
     for (let folder = path; folder !== top;) {

@@ -226,7 +226,7 @@ export class NeededFiles {
     }
     if (followed.some(({ isRequired }) => isRequired)) return;
     const found = findPackage(packageInSpecifier(specifier) ?? specifier, importer, this.#hidden);
-    const file = found === undefined ? undefined : requiredFile(specifier, importer);
+    const file = found === undefined ? undefined : orElse(() => createRequire(importer).resolve(specifier), undefined);
     if (file === undefined) {
       return void this.warnings.push(
         `${place}: ${specifier} is not installed, so this import fails when it is reached`,
@@ -399,9 +399,4 @@ export class NeededFiles {
   #counts(path: string): boolean {
     return !this.#hidden.has(path) && !this.#foreign.has(path) && !isJournal(path);
   }
-}
-
-/** Resolves a `require`. Returns undefined if the package has no such file. */
-function requiredFile(specifier: string, importer: string): string | undefined {
-  return orElse(() => createRequire(importer).resolve(specifier), undefined);
 }

@@ -67,18 +67,14 @@ export class TreeLayout {
     const parents = [...new Set(paths.filter((path) => isInstalled(`${path}/`)).map(parentOfModules))];
     const above = parents.filter((parent) => [entry, ...own].some((path) => path.startsWith(`${parent}/`)));
     this.root = commonFolder([entry, ...own, ...above.map((parent) => `${parent}/node_modules`)]);
-    this.#outside = parents.filter((parent) => !this.#isInside(parent)).sort();
+    this.#outside = parents.filter((parent) => !isInside(parent, this.root)).sort();
   }
 
   /** Returns a path's name in the package, or undefined if it is outside the tree. */
   nameOf(path: string): string | undefined {
-    if (this.#isInside(path)) return join(PROJECT_FOLDER, relative(this.root, path));
+    if (isInside(path, this.root)) return join(PROJECT_FOLDER, relative(this.root, path));
     const index = isInstalled(`${path}/`) ? this.#outside.indexOf(parentOfModules(path)) : -1;
     return index === -1 ? undefined : join(LINKED_FOLDER, String(index), relative(this.#outside[index]!, path));
-  }
-
-  #isInside(path: string): boolean {
-    return isInside(path, this.root);
   }
 }
 

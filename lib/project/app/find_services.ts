@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { CellError, orElse, toCellError } from "../../base/mod.ts";
+import { attempting, CellError, orElse } from "../../base/mod.ts";
 import { unreadTomlFiles } from "../../host/toml/mod.ts";
 import { CONFIG_FILE, configFile, isAppFolder } from "../../package/mod.ts";
 
@@ -22,15 +22,9 @@ export function findServiceFolders(root: string): string[] {
       } else if (entry.isDirectory() || !found.has(realpathSync(path))) found.set(realpathSync(path), path);
     }
   };
-  try {
-    search(root);
-  } catch (error) {
-    // Fail instead of skipping an unreadable folder. A service in it would seem to have left the application, and
-    // `--prune` would remove it.
-    throw new CellError("INVALID_ARGUMENT", `looking for services in ${root}: ${toCellError(error).message}`, {
-      cause: error,
-    });
-  }
+  // Fail instead of skipping an unreadable folder. A service in it would seem to have left the application, and
+  // `--prune` would remove it.
+  attempting(`looking for services in ${root}`, "INVALID_ARGUMENT", () => search(root));
   return [...found.values()];
 }
 

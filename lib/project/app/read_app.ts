@@ -19,9 +19,6 @@ import { appFolderAround, findServiceFolders } from "./find_services.ts";
 import { readStageTables, type StageTables } from "./stage_tables.ts";
 import { appFilesCommand, servicesDirectlyIn } from "./plain_services.ts";
 
-/** One service of an application. Its `config` is its own `cell.toml`, without a stage's overrides. */
-export type AppService = ServiceIdentity;
-
 /** An application as its folder describes it. */
 export interface App extends AppNames {
   /** Whether `[app] name` is written. Otherwise the name depends on the folder of the checkout. */
@@ -33,7 +30,7 @@ export interface App extends AppNames {
   /** The names of the secrets that a deploy makes. */
   readonly generatedSecrets: readonly string[];
   /** The application's services, sorted by name. */
-  readonly services: readonly AppService[];
+  readonly services: readonly ServiceIdentity[];
   /** The hosts that its services claim in production. */
   readonly hosts: readonly string[];
   readonly stages: StageTables;
@@ -123,8 +120,8 @@ function assertPrefixFits(reader: KeyReader, app: AppNames): void {
   }
 }
 
-function readServices(root: string): AppService[] {
-  const services = new Map<string, AppService>();
+function readServices(root: string): ServiceIdentity[] {
+  const services = new Map<string, ServiceIdentity>();
   for (const folder of findServiceFolders(root)) {
     trustedConfigFile(root, folder);
     const service = serviceIdentity(folder, undefined);

@@ -1,5 +1,5 @@
 import { cacheDirectory } from "../../host/home/mod.ts";
-import { declareModule, type Schema } from "../../schema/mod.ts";
+import { declaringModules, type Schema } from "../../schema/mod.ts";
 import { loadService, SchemaErrors } from "../../schema/typescript/mod.ts";
 import { explainUnknownServices, findPinnedSchema, scanImports } from "../../service/mod.ts";
 import { recordServices } from "../editor_setup/mod.ts";
@@ -54,10 +54,9 @@ export async function recordAppTypes(
 
 /** Reads a schema in the same way as a build, so that the build finds the result in the cache. */
 async function readSchema(name: string, file: string): Promise<Schema | SchemaErrors> {
-  const remoteDeclarations = (service: string): string | undefined => {
-    const schema = service === name ? undefined : findPinnedSchema(file, service);
-    return schema && declareModule({ ...schema, name: service });
-  };
+  const remoteDeclarations = declaringModules((service) =>
+    service === name ? undefined : findPinnedSchema(file, service)
+  );
   try {
     return (await loadService(file, { name, cacheDirectory: cacheDirectory(), remoteDeclarations })).schema;
   } catch (error) {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { CellError, orElse, SECOND } from "../../base/mod.ts";
 import { cacheDirectory, serviceNameOf } from "../../host/home/mod.ts";
-import { declareModule, type Schema } from "../../schema/mod.ts";
+import { declaringModules, type Schema } from "../../schema/mod.ts";
 import { configFileOf, loadService, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
 import {
   connectService,
@@ -105,7 +105,7 @@ async function checkProject(
   const declarations = [writeSdkDeclaration(project), writeTestDeclaration(project)];
   for (const name of [...new Set(files.flatMap((file) => [...scanImports(file).services]))].sort()) {
     try {
-      schemas.set(name, known.get(name) ?? (offline ? recordedSchema(project, name) : await liveSchema(name)));
+      schemas.set(name, known.get(name) ?? (offline ? recordedSchema(project, name) : await serviceSchema(name)));
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
       const importer = files.find((file) => scanImports(file).services.has(name))!;
@@ -152,7 +152,7 @@ function importsCell(file: string): boolean {
   return /["']cell(?:[:/][^"'\n]*)?["']/.test(textIfReadable(file) ?? "");
 }
 
-async function liveSchema(name: string): Promise<Schema> {
+export async function serviceSchema(name: string): Promise<Schema> {
   if (isOpenName(name)) return await signedSchema(name);
   await using service = await connectService(name, { timeoutMs: CONNECT_TIMEOUT_MS });
   return withoutProxyMethods(await service.schema());
@@ -175,10 +175,7 @@ async function readExports(
     const { warnings = [], events, eventPlaces } = await loadService(file, {
       name: service,
       cacheDirectory: cacheDirectory(),
-      remoteDeclarations: (name) => {
-        const schema = schemas.get(name);
-        return schema === undefined ? undefined : declareModule({ ...schema, name });
-      },
+      remoteDeclarations: declaringModules((name) => schemas.get(name)),
     });
     return {
       problems: [],

@@ -9,6 +9,6 @@
  * the requested files with the options of the user's editor. It is TypeScript 7, so options of TypeScript 5 are
  * translated (`checker_options.ts`).
  */
-export { checkFiles, type CheckOptions, type CheckReport } from "./check_files.ts";
+export { checkFiles, type CheckOptions, type CheckReport, serviceSchema } from "./check_files.ts";
 export type { Problem } from "./problem.ts";
 export { DEFAULT_COMPILER_OPTIONS } from "./type_check.ts";

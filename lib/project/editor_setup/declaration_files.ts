@@ -1,8 +1,14 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { declareModule, parseSchema, type Schema, unnoticedMoves } from "../../schema/mod.ts";
-import { loadRuntimeTypes, sdkDeclaration } from "../../schema/typescript/mod.ts";
+import {
+  expansionFileOf,
+  isExpansionFile,
+  loadRuntimeTypes,
+  mayHaveTags,
+  sdkDeclaration,
+} from "../../schema/typescript/mod.ts";
 import { ownNameOf, typesFileStem } from "../../service/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import { foldersAbove, UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
@@ -121,4 +127,16 @@ export function hasInstalledRuntimeTypes(source: string): boolean {
 export function installedPackages(source: string): string[] {
   const hidden = new UntrustedPackageFilter(source);
   return foldersAbove(source).map((folder) => join(folder, "node_modules")).filter((path) => !hidden.has(path));
+}
+
+/**
+ * Returns the declaration files from `cell expand` that a check of these sources needs: all in the project, as for tsc,
+ * and those of sources in other projects. The project's types folder must exist.
+ */
+export function expansionDeclarations(project: string, sources: readonly string[]): string[] {
+  const folder = typesFolder(project);
+  const own = readdirSync(folder).map((name) => join(folder, name)).filter(isExpansionFile);
+  const others = sources.filter((source) => mayHaveTags(textIfReadable(source) ?? ""))
+    .flatMap((source) => expansionFileOf(source) ?? []).filter(existsSync);
+  return [...new Set([...own, ...others])];
 }

@@ -20,9 +20,7 @@
  * (`sdk_package.ts`). That module is embedded when Cell is built (`embed_sdk.ts`), and loaded on demand (`embedded_sdk.ts`).
  */
 export * from "./declaration_files.ts";
-export { expansionDeclarations } from "./find_macro_declarations.ts";
 export { projectFolder, typesFolder } from "./project_folder.ts";
 export { type ProjectConfig, readProjectConfig } from "./read_tsconfig.ts";
 export { provideSdk, writeSdkPackage } from "./sdk_package.ts";
-export { setUpEditorTypes } from "./set_up_editor_types.ts";
-export { POINTER_FILE, pointToTypes } from "./types_reference_file.ts";
+export { POINTER_FILE, pointToTypes, setUpEditorTypes } from "./types_reference_file.ts";

@@ -1,9 +1,11 @@
 import { readdirSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { textIfReadable } from "../../host/sys/mod.ts";
+import { configFileOf } from "../../schema/typescript/mod.ts";
 import { typesFolder } from "./project_folder.ts";
 import { type ProjectConfig, readProjectConfig } from "./read_tsconfig.ts";
 import { writeIfChanged } from "./write_if_changed.ts";
+import { writeSdkDeclaration } from "./declaration_files.ts";
 
 /**
  * The file that points tsc and editors to `.cell/types`, which the patterns of a tsconfig.json do not match by default.
@@ -43,4 +45,14 @@ export async function pointToTypes(project: string, config: ProjectConfig, sourc
   if ((await readProjectConfig(config.path)).fileNames.includes(path)) return done;
   const entry = JSON.stringify(relative(dirname(config.path), path));
   return { ...done, advice: `for tsc and editors to know "cell", add ${entry} to "include" in ${config.path}` };
+}
+
+/**
+ * Makes "cell" and the current declarations in `.cell/types` visible to tsc and editors. Returns the files written, and
+ * any advice.
+ */
+export async function setUpEditorTypes(project: string, source: string): Promise<EditorTypes> {
+  writeSdkDeclaration(project);
+  const configFile = configFileOf(source);
+  return configFile === undefined ? {} : await pointToTypes(project, await readProjectConfig(configFile), source);
 }

@@ -99,10 +99,8 @@ export function readScope(
       languageVersion: compiler.ScriptTarget.Latest,
       jsDocParsingMode: compiler.JSDocParsingMode.ParseNone,
     };
-    if (!parsed.has(file)) {
-      parsed.set(file, compiler.createSourceFile(file, sources.get(file)?.text ?? "", options, true));
-    }
-    return parsed.get(file)!;
+    const text = sources.get(file)?.text ?? "";
+    return parsed.getOrInsertComputed(file, () => compiler.createSourceFile(file, text, options, true));
   };
   const found = [...sources].filter(([, { text }]) => tagHints(text).length > 0)
     .map(([file, { project }]) => ({ file, project, ...findTags(compiler, parse(file)) }));

@@ -70,9 +70,8 @@ export function findTags(compiler: typeof ts, source: ts.SourceFile): FoundTags 
           const { rest, ...words } = parseTag(body.slice(offset + "@expand".length), place);
           readUntil = body.length - rest.length;
           const { name, declaration } = taggable(compiler, node, place);
-          const on = types.get(name) ?? { file: source.fileName, name, declaration, tags: [] };
+          const on = types.getOrInsert(name, { file: source.fileName, name, declaration, tags: [] });
           on.tags.push({ on, place, ...words });
-          types.set(name, on);
         } catch (error) {
           if (!(error instanceof CellError)) throw error;
           mistakes.push({ macro, error });

@@ -55,8 +55,8 @@ function mentionsIn(compiler: typeof ts, sources: readonly ts.SourceFile[]): Map
   const visit = (node: ts.Node, into: Set<string> | undefined): void => {
     if (compiler.isIdentifier(node)) return void into?.add(node.text);
     const name = into === undefined ? declaredName(compiler, node) : undefined;
-    if (name !== undefined && !mentions.has(name)) mentions.set(name, new Set());
-    compiler.forEachChild(node, (child) => visit(child, name === undefined ? into : mentions.get(name)));
+    const own = name === undefined ? into : mentions.getOrInsert(name, new Set());
+    compiler.forEachChild(node, (child) => visit(child, own));
   };
   for (const source of sources) visit(source, undefined);
   return mentions;

@@ -1,5 +1,12 @@
 import { dirname, join } from "node:path";
-import { declareModule, type Definitions, type MacroInput, partsOf, resolve, type Type } from "../../schema/mod.ts";
+import {
+  declaringModules,
+  type Definitions,
+  definitionsReached,
+  type MacroInput,
+  resolve,
+  type Type,
+} from "../../schema/mod.ts";
 import { expansionFileOf, type Problem, readWithEvidence, SchemaErrors } from "../../schema/typescript/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import type { AddedProperty } from "./added_properties.ts";
@@ -71,11 +78,10 @@ export class TaggedTypes {
     // `unknown`.
     const probe = `export { ${PROBE}${name} as probe } from ${specifierOf(file, entry)};`;
     texts.set(entry, `${declarationText(entry, added) ?? ""}${probe}`);
-    const remoteDeclarations = (service: string) => {
+    const remoteDeclarations = declaringModules((service) => {
       this.services.add(service);
-      const schema = findPinnedSchema(file, service);
-      return schema === undefined ? undefined : declareModule({ ...schema, name: service });
-    };
+      return findPinnedSchema(file, service);
+    });
     const options = { name: "expand", texts, remoteDeclarations };
     const { result: { schema }, evidence } = await readWithEvidence(entry, options, this.#reusable);
     for (const [path, text] of evidence.texts) if (!texts.has(path)) this.seen.texts.set(path, text);
@@ -111,12 +117,7 @@ function probeOf({ name, declaration }: TaggedType): string {
  * generic type a name like `PageOfUser`.
  */
 function definitionsOf(root: Type, all: Definitions, name: string): Definitions {
-  const types: Definitions = {};
-  const pending = [root];
-  for (const type of pending) {
-    if (type.kind !== "ref") pending.push(...partsOf(type));
-    else if (!Object.hasOwn(types, type.name)) pending.push((types[type.name] = all[type.name]!).type);
-  }
+  const types = Object.fromEntries(definitionsReached([root], (reached) => all[reached]!));
   if (root.kind !== "ref") return { ...types, [name]: { type: root } };
   const swapped = (word: string) => word === root.name ? name : word === name ? root.name : word;
   const renamed = Object.fromEntries(Object.entries(types).map(([word, definition]) => [swapped(word), definition]));

@@ -1,15 +1,10 @@
 import { readFileSync } from "node:fs";
-import { CellError, decodeText, errorCode, toCellError } from "../../base/mod.ts";
+import { attempting, CellError, decodeText, tolerating } from "../../base/mod.ts";
 import { readJson } from "../../host/home/mod.ts";
 
 /** The bytes of a file; undefined if there is none. Throws FAILED_PRECONDITION. */
 export function bytesIfThere(path: string): Uint8Array | undefined {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return undefined;
-    throw new CellError("FAILED_PRECONDITION", `reading ${path}: ${toCellError(error).message}`, { cause: error });
-  }
+  return attempting(`reading ${path}`, "FAILED_PRECONDITION", () => tolerating(["ENOENT"], () => readFileSync(path)));
 }
 
 /** Reads a JSON file through `read`; undefined if there is none. Throws FAILED_PRECONDITION, also when `read` throws. */

@@ -12,8 +12,7 @@ export function releasesByService({ authority, lines }: History): Map<string, Pu
   const services = new Map<string, PublishedRelease[]>();
   for (const { record } of lines) {
     if (record.kind !== "release" && record.kind !== "withdraw") continue;
-    const releases = services.get(record.service) ?? [];
-    services.set(record.service, releases);
+    const releases = services.getOrInsert(record.service, []);
     const index = record.release - 1;
     releases[index] = record.kind === "release"
       ? { ...record, authority, withdrawal: undefined }

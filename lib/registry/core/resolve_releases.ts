@@ -272,9 +272,10 @@ class ReleaseResolver {
   }
 
   #schema(release: PublishedRelease): Promise<Schema> {
-    const key = `${nameOf(release)}/${release.species}`;
-    if (!this.#schemas.has(key)) this.#schemas.set(key, this.catalog.schema(release));
-    return this.#schemas.get(key)!;
+    return this.#schemas.getOrInsertComputed(
+      `${nameOf(release)}/${release.species}`,
+      () => this.catalog.schema(release),
+    );
   }
 
   #noneFits(want: Want, all: readonly PublishedRelease[]): CellError {

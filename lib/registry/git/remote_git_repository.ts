@@ -39,8 +39,8 @@ export class RemoteGitRepository {
   }
 
   /** The selected files of the commit of a ref; undefined when there is no such ref. */
-  async read(ref: string, selection: Selection, signal?: AbortSignal): Promise<GitFiles | undefined> {
-    return await this.readFirst([ref], selection, signal);
+  async read(ref: string, selection: Selection): Promise<GitFiles | undefined> {
+    return await this.readFirst([ref], selection);
   }
 
   /** `read` of the first of the refs that exists, in one fetch. */
@@ -54,13 +54,13 @@ export class RemoteGitRepository {
   }
 
   /** Fetches a branch and pushes a commit on top that changes one file. Throws the errors of `change` as they are. */
-  async change(ref: string, path: string, change: Change, signal?: AbortSignal): Promise<JobResults["change"]> {
-    return await this.#run({ kind: "change", ref, path }, signal, change);
+  async change(ref: string, path: string, change: Change): Promise<JobResults["change"]> {
+    return await this.#run({ kind: "change", ref, path }, undefined, change);
   }
 
   /** Sets a ref to a commit of these files, without a parent. The same files and message make the same commit. */
-  async snapshot(ref: string, files: GitFiles, message: string, signal?: AbortSignal): Promise<JobResults["snapshot"]> {
-    return await this.#run({ kind: "snapshot", ref, files, message }, signal);
+  async snapshot(ref: string, files: GitFiles, message: string): Promise<JobResults["snapshot"]> {
+    return await this.#run({ kind: "snapshot", ref, files, message });
   }
 
   async #run<Job extends GitJob>(job: Job, signal?: AbortSignal, change: Change = async () => undefined) {

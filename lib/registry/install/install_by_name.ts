@@ -10,9 +10,8 @@ import {
   resolveReleases,
   skimHistory,
 } from "../core/mod.ts";
-import { clusterAuthors, clusterHistorySources } from "../peers/mod.ts";
+import { clusterAuthors, clusterHistorySources, hasAgent } from "../peers/mod.ts";
 import { type InstallOutcome, installReleases, type InstallTerms } from "./install_releases.ts";
-import { renamedService } from "./installed_releases.ts";
 import { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** The maximum number of untrusted authors to search when suggesting whom to trust. */
@@ -99,4 +98,17 @@ async function untrustedAuthorsOf(service: string, warn: (line: string) => void)
 
 function hasService(authority: PublicKey, bytes: Uint8Array, service: string): boolean {
   return tolerating(HistoryError, () => releasesOf(skimHistory(authority, bytes), service).length > 0) ?? false;
+}
+
+/** KEY/SERVICE if `text` is the name that `--as` gave a service on the node; else undefined. */
+export function renamedService(text: string, present: readonly NamedRelease[]): string | undefined {
+  const origin = present.find(({ name }) => name === text.trim().toLowerCase())?.origin;
+  return origin && origin.service !== text.trim().toLowerCase() ? `${origin.authority}/${origin.service}` : undefined;
+}
+
+/** Returns this node's releases, or none if no agent runs. */
+export async function ownReleases(): Promise<readonly NamedRelease[]> {
+  if (!hasAgent()) return [];
+  await using agent = await connectToAgent();
+  return await agent.origins();
 }

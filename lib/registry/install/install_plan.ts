@@ -96,8 +96,7 @@ function namesOf(input: PlanInput): Map<string, Identity> {
     ...input.releases.flatMap(({ dependencies }) => dependencies.map((one) => [localName(one, input), one] as const)),
   ];
   for (const [name, identity] of wanted) {
-    const other = names.get(name) ?? identity;
-    names.set(name, other);
+    const other = names.getOrInsert(name, identity);
     if (isSame(other, identity)) continue;
     const [first, second] = [other, identity].map(({ authority, service }) => `${authority}/${service}`);
     throw new CellError(

@@ -10,8 +10,7 @@
  * installed one by its signed record, and one from files by its imports (`deployed_callers.ts`).
  */
 export type { InstallOutcome } from "./install_releases.ts";
-export { installByName } from "./install_by_name.ts";
-export { ownReleases, renamedService } from "./installed_releases.ts";
+export { installByName, ownReleases, renamedService } from "./install_by_name.ts";
 export { LOCK_FILE, writeLock } from "./lock_file.ts";
 export { type DependencyOptions, provideDependencies } from "./project_dependencies.ts";
 export { RegistryFetcher } from "./registry_fetcher.ts";

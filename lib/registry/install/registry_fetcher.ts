@@ -37,12 +37,10 @@ export class RegistryFetcher implements ReleaseCatalog {
   /** Adds mirrors that the user has named for an author. */
   name(authority: PublicKey, mirrors: readonly string[]): void {
     const trusted = knownAuthors().find((author) => author.authority === authority)?.mirrors ?? [];
-    const known = this.#mirrorsOf.get(authority) ?? new Set();
+    const known = this.#mirrorsOf.getOrInsert(authority, new Set());
     for (const text of [...this.everywhere, ...mirrors, ...trusted]) {
-      if (!this.#named.has(text)) this.#named.set(text, new GitMirror(text));
-      known.add(this.#named.get(text)!);
+      known.add(this.#named.getOrInsertComputed(text, () => new GitMirror(text)));
     }
-    this.#mirrorsOf.set(authority, known);
   }
 
   /** Returns the sources of an author's history: the mirrors known so far, and the peers. */
@@ -85,8 +83,7 @@ export class RegistryFetcher implements ReleaseCatalog {
     const key = `${release.authority}/${release.service}/${release.release}`;
     const hints = this.#hintsOf.get(`${release.authority}/${release.service}`);
     const mirrors = [...new Set([...this.#mirrorsOf.get(release.authority) ?? [], ...hints ?? []])];
-    if (!this.#packages.has(key)) this.#packages.set(key, fetchPackage(release, mirrors, this.warn));
-    return this.#packages.get(key)!;
+    return this.#packages.getOrInsertComputed(key, () => fetchPackage(release, mirrors, this.warn));
   }
 
   /** Fetches several packages concurrently. After a failure it starts no more, and waits for those in progress. */
@@ -112,11 +109,8 @@ export class RegistryFetcher implements ReleaseCatalog {
         mirrors.add(mirror);
       }
     }
-    const { history, warnings } = await currentHistory(
-      authority,
-      await this.sources(authority),
-      authorTitle(authority),
-    );
+    const sources = await this.sources(authority);
+    const { history, warnings } = await currentHistory(authority, sources, authorTitle(authority));
     warnings.forEach((line) => this.warn(line));
     return history;
   }

@@ -138,11 +138,10 @@ export function checkItems(
   program: CodecSourceBuilder,
   type: ItemBounds & { checks?: ItemBounds },
   count: string,
-  at: string,
 ): string {
   const checks = program.checks(type);
-  return checkLength(program, type.minItems, type.maxItems, ["item"], count, at) +
-    (checks === undefined ? "" : checkLength(program, checks.minItems, checks.maxItems, ["item"], count, at));
+  return checkLength(program, type.minItems, type.maxItems, ["item"], count, "at") +
+    (checks === undefined ? "" : checkLength(program, checks.minItems, checks.maxItems, ["item"], count, "at"));
 }
 
 function checkLength(
@@ -178,32 +177,22 @@ function formatCode(program: CodecSourceBuilder, name: string | undefined, value
  * Returns statements that refuse an array with two equal elements. `items` returns an expression for the elements as
  * the receiver sees them.
  */
-export function uniqueCode(
-  program: CodecSourceBuilder,
-  type: TypeOf<"array" | "set">,
-  items: () => string,
-  at: string,
-): string {
+export function uniqueCode(program: CodecSourceBuilder, type: TypeOf<"array" | "set">, items: () => string): string {
   if (type.kind !== "array" || !program.checks(type)?.uniqueItems) return "";
   return `{
 const repeated = repeatedIndex(${items()});
 ${
     program.refuseIf(
       "repeated >= 0",
-      () => `failure(${at}, "expected different items, found the one at " + repeated + " twice")`,
+      () => `failure(at, "expected different items, found the one at " + repeated + " twice")`,
     )
   }}\n`;
 }
 
 /** Statements that refuse an object by how many of its properties are there. `count` is an expression for that. */
-export function propertyCountCode(
-  program: CodecSourceBuilder,
-  type: TypeOf<"object">,
-  count: string,
-  at: string,
-): string {
+export function propertyCountCode(program: CodecSourceBuilder, type: TypeOf<"object">, count: string): string {
   const { minProperties, maxProperties } = program.checks(type) ?? {};
-  return checkLength(program, minProperties, maxProperties, ["property", "properties"], `(${count})`, at);
+  return checkLength(program, minProperties, maxProperties, ["property", "properties"], `(${count})`, "at");
 }
 
 /** Returns a statement that refuses a value outside a bound. */

@@ -23,31 +23,30 @@ export function countCode(
   reader: "arrayCount" | "mapCount",
   elementBytesMin: number,
   expected: string,
-  at: string,
 ): string {
   const { program } = source;
   const lead = reader === "arrayCount" ? 0x90 : 0x80;
   const what = reader === "arrayCount" ? "an array" : "a map";
-  return `${source.notEnded(expected, at)}c = B[p++];
+  return `${source.notEnded(expected, "at")}c = B[p++];
 if (c >= ${lead} && c < ${lead + 16}) n = c & 15;
 else {
 s.position = p;
 n = ${reader}(s, c);
-${program.refuseIf("n < 0", () => `wireMismatch(${at}, ${expected}, s, p - 1)`)}p = s.position;
+${program.refuseIf("n < 0", () => `wireMismatch(at, ${expected}, s, p - 1)`)}p = s.position;
 }
 ${
     program.refuseIf(
       `n${elementBytesMin === 1 ? "" : ` * ${elementBytesMin}`} > E - p`,
-      () => `overlong(${at}, "${what}", n, s, p)`,
+      () => `overlong(at, "${what}", n, s, p)`,
     )
   }`;
 }
 
 /** Returns code that charges `n` elements to the message's budget. */
-export function chargeCode(source: DecoderSource, at: string): string {
+export function chargeCode(source: DecoderSource): string {
   return source.program.refuseIf(
     "(s.elementsLeft -= n) < 0",
-    () => `failure(${at}, "expected at most " + ELEMENTS_MAX + " elements in one message, found more")`,
+    () => `failure(at, "expected at most " + ELEMENTS_MAX + " elements in one message, found more")`,
   );
 }
 
@@ -60,13 +59,13 @@ export function sequenceFunction(
 ): string {
   const { program } = source;
   const isArray = type.kind === "array";
-  const header = countCode(source, "arrayCount", 1, program.expected(written), "at") +
-    checkItems(program, isArray ? type : withoutMinimum(type), "n", "at") +
-    (isArray && isPlain(type.items, program) ? "" : chargeCode(source, "at"));
+  const header = countCode(source, "arrayCount", 1, program.expected(written)) +
+    checkItems(program, isArray ? type : withoutMinimum(type), "n") +
+    (isArray && isPlain(type.items, program) ? "" : chargeCode(source));
   const [view, item] = readItem(source, type.items, `at + "[" + i + "]"`);
   const result = isArray ? `n <= ${PREALLOCATED_MAX} ? new Array(n) : []` : "new Set()";
   const add = isArray ? "r[i] = x;" : "r.add(x);";
-  const after = isArray ? uniqueCode(program, type, () => "r", "at") : checkItems(program, type, "r.size", "at");
+  const after = isArray ? uniqueCode(program, type, () => "r") : checkItems(program, type, "r.size");
   return source.defineNested(
     name,
     `${header}${view}const r = ${result};
@@ -90,8 +89,8 @@ function readItem(source: DecoderSource, written: Type, at: string): [before: st
 /** The function that decodes a map. */
 export function mapFunction(source: DecoderSource, name: string, written: Type, type: TypeOf<"map">): string {
   const { program } = source;
-  const header = countCode(source, "mapCount", 2, program.expected(written), "at") +
-    checkItems(program, type, "n", "at") + chargeCode(source, "at");
+  const header = countCode(source, "mapCount", 2, program.expected(written)) +
+    checkItems(program, type, "n") + chargeCode(source);
   const duplicate = program.refuseIf("r.size === i", () => "duplicateKey(at, x)");
   return source.defineNested(
     name,
@@ -111,13 +110,13 @@ export function listFunction(source: DecoderSource, name: string, list: ListShap
   const required = requiredCount(list);
   const values = list.items.map(() => program.local());
   const kind = list.unit === "argument" ? "an array of arguments" : "a tuple";
-  let code = countCode(source, "arrayCount", 1, quote(kind), "at");
+  let code = countCode(source, "arrayCount", 1, quote(kind));
   if (list.rest === undefined) {
     code += program.refuseIf(
       `n > ${count}`,
       () => `failure(at, "expected at most ${counted(count, list.unit)}, found " + n)`,
     );
-  } else if (!isPlain(list.rest, program)) code += chargeCode(source, "at");
+  } else if (!isPlain(list.rest, program)) code += chargeCode(source);
   if (required > 0) {
     const missing = list.items.slice(0, required).map((item) => program.expected(item.type));
     code += program.refuseIf(`n < ${required}`, () => `mismatch(at + "[" + n + "]", [${missing}][n], undefined)`);

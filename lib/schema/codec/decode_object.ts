@@ -41,7 +41,7 @@ export function objectFunction(source: DecoderSource, name: string, written: Typ
   const incomplete = [`i !== 0`, ...required.map(({ mask, bits }) => `(${mask} & ${bits}) !== ${bits}`)].join(" || ");
   return source.defineNested(
     name,
-    `${countCode(source, "mapCount", 2, expected, "at")}let i = n;
+    `${countCode(source, "mapCount", 2, expected)}let i = n;
 ${declare([...values, ...masks.map((mask) => `${mask} = 0`)])}ordered: {
 ${ordered}}
 if (${incomplete}) {
@@ -207,7 +207,7 @@ ${program.refuseIf("y === undefined", () => `failure(at, "expected UTF-8 in a ke
   const lookedUp = `switch (${indexes}.get(y)) {\n${cases.join("")}default:\n${entry}}\n`;
   return source.defineNested(
     name,
-    `${countCode(source, "mapCount", 2, program.expected(written), "at")}${chargeCode(source, "at")}const r = {};
+    `${countCode(source, "mapCount", 2, program.expected(written))}${chargeCode(source)}const r = {};
 ${declare(masks.map((mask) => `${mask} = 0`))}for (let i = n, x, y; i > 0; i--) {
 ${key}${names.length === 0 ? entry : lookedUp}}
 ${missingChecks(source, type, names, masks)}${countCheck(source, type)}`,
@@ -216,7 +216,7 @@ ${missingChecks(source, type, names, masks)}${countCheck(source, type)}`,
 }
 
 function countCheck({ program }: DecoderSource, type: ObjectType): string {
-  return propertyCountCode(program, type, "Object.keys(r).length", "at");
+  return propertyCountCode(program, type, "Object.keys(r).length");
 }
 
 function declare(names: readonly string[]): string {

@@ -18,7 +18,7 @@ export function sequenceFunction(
   const isArray = type.kind === "array";
   const test = isArray ? "!Array.isArray(v)" : "!(v instanceof Set)";
   const before = source.refuse(test, () => program.expected(written), "v", "at") +
-    `const n = v.${isArray ? "length" : "size"};\n` + checkItems(program, type, "n", "at");
+    `const n = v.${isArray ? "length" : "size"};\n` + checkItems(program, type, "n");
   const item = sequence(program, [source.write(type.items, "x", `at + "[" + i + "]"`)]);
   const loop = isArray
     ? `for (let i = 0; i < n; i++) {\nlet x = v[i];\n${item}}\n`
@@ -28,7 +28,7 @@ export function sequenceFunction(
   const compared = (): string => `LAZY_LISTS.has(v) ? [] : ${arrivingItems(source, type.items)}`;
   return source.defineNested(name, before, [
     { code: "const start = p;\np = writeArrayHeader(b, p, n);\n", bytesMax: HEADER_BYTES_MAX },
-    { code: loop + uniqueCode(program, type, compared, "at"), bytesMax: undefined },
+    { code: loop + uniqueCode(program, type, compared), bytesMax: undefined },
   ]);
 }
 
@@ -55,7 +55,7 @@ function arrivesAsItIs(type: ResolvedType): boolean {
 export function mapFunction(source: EncoderSource, name: string, written: Type, type: TypeOf<"map">): string {
   const { program } = source;
   const before = source.refuse("!(v instanceof Map)", () => program.expected(written), "v", "at") +
-    "const n = v.size;\n" + checkItems(program, type, "n", "at");
+    "const n = v.size;\n" + checkItems(program, type, "n");
   const entry = sequence(program, [
     source.write(type.key, "x", `at + " key"`),
     source.write(type.value, "y", "keyed(at, x)"),

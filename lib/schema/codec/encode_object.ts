@@ -45,7 +45,7 @@ export function objectFunction(source: EncoderSource, name: string, written: Typ
   } else {
     header = { code: `p = writeMapHeader(b, p, ${count});\n`, bytesMax: HEADER_BYTES_MAX };
   }
-  before += propertyCountCode(program, type, type.index === undefined ? count : "n", "at");
+  before += propertyCountCode(program, type, type.index === undefined ? count : "n");
   const pieces = names.flatMap((property, index) =>
     propertyPieces(source, property, type.properties[property]!, values[index]!)
   );

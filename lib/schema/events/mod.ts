@@ -15,5 +15,4 @@ export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_op
 export { eventTypeOf, misfits, shardingProblem } from "./handler_type_compatibility.ts";
 export * from "./handler_options.ts";
 export { parseServiceEvents, readPeerEvents } from "./parse_events.ts";
-export { stagedEvent } from "./staged_event.ts";
 export { assertPublishable, KEY_LENGTH_MAX, PAYLOAD_BYTES_MAX } from "./publishable_event.ts";

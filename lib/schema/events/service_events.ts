@@ -1,5 +1,6 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { CellError, MINUTE, SECOND, stagedName } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
+import { EVENT_NAME } from "./handler_options.ts";
 
 /** The priorities of events, from the least to the most urgent. */
 export const LEVELS = ["low", "medium", "high", "critical"] as const;
@@ -75,3 +76,17 @@ export interface ServiceEvents {
 
 /** The events of a service whose manifest lists none. */
 export const NO_EVENTS: ServiceEvents = { handles: {}, publishes: {} };
+
+/**
+ * Returns an event's name qualified with a stage (a separate deployment of an application). A schedule's event keeps
+ * its name, since it reaches only one method. Throws INVALID_ARGUMENT.
+ */
+export function stagedEvent(event: string, stage: string | undefined): string {
+  if (stage === undefined || event === CRON_EVENT || !EVENT_NAME.test(event)) return event;
+  const name = stagedName(event, stage);
+  if (EVENT_NAME.test(name)) return name;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `the event ${name} has more than 128 characters. Shorten its name or the stage's`,
+  );
+}

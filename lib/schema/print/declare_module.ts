@@ -46,3 +46,11 @@ export function numberFormats(schema: Schema): string[] {
   }
   return [...formats].sort();
 }
+
+/** The schema reader's `remoteDeclarations` for the schemas that `find` knows, each under the name that imports it. */
+export function declaringModules(find: (name: string) => Schema | undefined): (name: string) => string | undefined {
+  return (name) => {
+    const schema = find(name);
+    return schema && declareModule({ ...schema, name });
+  };
+}

@@ -8,7 +8,7 @@
  * The schema reader can read the printed text back. Constraints are printed as the JSDoc tags that it understands, so a
  * type keeps its constraints when a service reuses it from another service's declarations.
  */
-export { declareModule, numberFormats } from "./declare_module.ts";
+export { declareModule, declaringModules, numberFormats } from "./declare_module.ts";
 export { describeMethod, describeSchema, methodDocumentation } from "./describe_schema.ts";
 export { comment, documentation } from "./doc_comments.ts";
 export { RESERVED_WORDS, USED_TYPES } from "./identifiers.ts";

@@ -100,9 +100,6 @@ export class BoundedTypes {
   }
 
   /** Makes a type that has no name in the schema, once for each `key`. */
-  #shared(key: string, make: () => BoundedType): BoundedType {
-    return this.#known.get(key) ?? this.#known.set(key, make()).get(key)!;
-  }
 
   #struct(key: unknown, words: string, body: Lines, doc?: Doc): string {
     const name = this.names.typeName(key, words);
@@ -156,7 +153,7 @@ export class BoundedTypes {
     const name = kind === "f32" ? "float" : kind === "f64" ? "double" : integer;
     const table = kind === "date" ? "DATE" : kind[0] === "f" ? "FLOAT" : kind[0] === "u" ? "UNSIGNED" : "SIGNED";
     const bytes = Number(/\d+/.exec(kind)?.[0] ?? 64) / 8;
-    return this.#shared(
+    return this.#known.getOrInsertComputed(
       kind,
       () => ({ name, words: kind, table: this.#table(table, `sizeof(${name})`, 0), bytes, depth: 0 }),
     );
@@ -179,7 +176,7 @@ export class BoundedTypes {
     const words = `${shape.kind} ${declared ?? ""}`.trim();
     const isString = shape.kind === "string";
     const capacity = declared === undefined ? this.bounds.maxLength : declared * (isString ? BYTES_PER_CODE_UNIT : 1);
-    return this.#shared(words, () => {
+    return this.#known.getOrInsertComputed(words, () => {
       if (isString) {
         const name = this.names.typeName(words, words);
         this.declarations.push(["", `typedef char ${name}[${capacity + 1}];`]);
@@ -196,7 +193,7 @@ export class BoundedTypes {
     const capacity = declared ?? this.bounds.maxItems;
     const words = `${item.words} list ${declared ?? ""}`.trim();
     const key = `${kind} ${item.table} ${declared}`;
-    return this.#shared(key, () => {
+    return this.#known.getOrInsertComputed(key, () => {
       const name = this.#struct(key, words, ["size_t count;", `${item.name} items[${Math.max(capacity, 1)}];`]);
       const rows = [{ type: item, offset: `offsetof(${name}, items)` }];
       const table = this.#table(kind, `sizeof(${item.name})`, capacity, rows);
@@ -210,14 +207,14 @@ export class BoundedTypes {
       .map((name): Slot => ({ name, shape: shape[name], doc: { lines: [] }, isOptional: false, isIndirect: false }));
     const key = `entry ${parts.map(({ table }) => table)}`;
     const words = `${parts.map((part) => part.words).join(" ")} entry`;
-    const entry = this.#shared(key, () => this.#fieldsOf(key, words, "tuple", slots, place));
+    const entry = this.#known.getOrInsertComputed(key, () => this.#fieldsOf(key, words, "tuple", slots, place));
     return this.#list(isTextKey(shape.key) ? "RECORD" : "LIST", entry, shape);
   }
 
   #nullable(value: BoundedType): BoundedType {
     const key = `nullable ${value.table}`;
     const words = `${value.words} or null`;
-    return this.#shared(key, () => {
+    return this.#known.getOrInsertComputed(key, () => {
       const name = this.#struct(key, words, ["bool has_value;", `${value.name} value;`]);
       const table = this.#table("NULLABLE", "0", 1, [{ type: value, offset: `offsetof(${name}, value)` }]);
       return { name, words, table, bytes: WORD_BYTES + aligned(value.bytes), depth: value.depth + 1 };

@@ -9,7 +9,7 @@
  */
 import { jsonText } from "../../../base/mod.ts";
 import { type Language, lines, type Model, modelOf } from "../../model/mod.ts";
-import { cPrefix, inCpp } from "../c_file.ts";
+import { cPrefix, singleHeader, versioned } from "../c_file.ts";
 import { block, documented, guarded } from "../c_syntax.ts";
 import { CTypes } from "../c_types.ts";
 import { BoundedTypes, type EmbeddedBounds } from "./bounded_types.ts";
@@ -50,7 +50,7 @@ function embeddedClient(model: Model, prefix: string, bounds: EmbeddedBounds, wa
     return [];
   });
   const macro = prefix.toUpperCase();
-  const version = `0x${Bun.hash.crc32(embeddedDeclarations() + embeddedRuntime()).toString(16)}`;
+  const shared = embeddedDeclarations();
   const usage = [
     `A client of the service ${model.name} for a microcontroller. Include this file where you call it. In one C file of`,
     `the program, write \`#define ${macro}_IMPLEMENTATION\` before that. See \`cell help guide microcontrollers\`.`,
@@ -63,32 +63,16 @@ function embeddedClient(model: Model, prefix: string, bounds: EmbeddedBounds, wa
     "",
     documented({ ...model.doc, lines: [...model.doc.lines, ...model.doc.lines.length > 0 ? [""] : [], ...usage] }),
     "",
-    "#ifndef CELL_MCU__VERSION",
-    `#define CELL_MCU__VERSION ${version}`,
+    versioned("CELL_MCU__VERSION", shared + embeddedRuntime(), shared, "generate them again"),
     "",
-    embeddedDeclarations(),
-    "",
-    `#elif CELL_MCU__VERSION != ${version}`,
-    '#error "these clients are from different versions of cell: generate them again"',
-    "#endif",
-    "",
-    guarded(`${macro}_CLIENT_H`, [
-      inCpp('extern "C" {'),
+    singleHeader(macro, [
       types.declarations,
       functions.map(({ doc, signature }) => ["", documented(doc), `${signature};`]),
+    ], [
+      guarded("CELL_MCU__RUNTIME", embeddedRuntime()),
       "",
-      inCpp("}"),
+      types.tables,
+      functions.map(({ signature, body }) => ["", block(signature, body)]),
     ]),
-    "",
-    `#if defined(${macro}_IMPLEMENTATION) && !defined(${macro}_CLIENT_C)`,
-    `#define ${macro}_CLIENT_C`,
-    "",
-    guarded("CELL_MCU__RUNTIME", embeddedRuntime()),
-    "",
-    types.tables,
-    functions.map(({ signature, body }) => ["", block(signature, body)]),
-    "",
-    "#endif",
-    "",
   );
 }
