@@ -96,9 +96,7 @@ export function installCommand(): AnyCommand {
         await using agent = await connectToAgent({ node: on });
         return await saySiteAddresses(agent, root.name, false);
       }
-      await printJson(
-        dryRun ? dryRunJson() : installed.map((one) => ({ ...one, changes: changesOf(one.name) })),
-      );
+      await printJson(dryRun ? dryRunJson() : installed.map((one) => ({ ...one, changes: changesOf(one.name) })));
     });
 }
 

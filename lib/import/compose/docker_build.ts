@@ -16,11 +16,7 @@ export interface Build {
 }
 
 /** Reads the `build` of a service, if it has one. */
-export function readBuild(
-  { project, notes, otherFiles }: Context,
-  name: string,
-  service: Entry,
-): Build | undefined {
+export function readBuild({ project, notes, otherFiles }: Context, name: string, service: Entry): Build | undefined {
   const build = service.get("build");
   if (build.value === undefined) return undefined;
   notes.otherKeys(`${name}'s build`, build, ["context", "dockerfile", "dockerfile_inline", "args", "target"]);

@@ -18,11 +18,7 @@ type ListenerOf = (one: Service) => Listener | undefined;
 type Storages = ReadonlyMap<Service, Storage>;
 
 /** Moves each service that shares a volume with a service of another image into its `sidecars`, if they fit. */
-export function withImageSidecars(
-  context: Context,
-  all: readonly Service[],
-  storage: Storages,
-): Joined {
+export function withImageSidecars(context: Context, all: readonly Service[], storage: Storages): Joined {
   const listenerOf = (one: Service): Listener | undefined => chooseListener(context, one);
   // A folder of the machine needs no sidecar: each service can mount it.
   const volumesOf = (one: Service): Set<string> =>
@@ -114,11 +110,7 @@ function variableObstacle(host: Service, guest: Service): string | undefined {
     "To join them, give both the same, and import again";
 }
 
-function portObstacle(
-  members: readonly Service[],
-  guest: Service,
-  listenerOf: ListenerOf,
-): string | undefined {
+function portObstacle(members: readonly Service[], guest: Service, listenerOf: ListenerOf): string | undefined {
   const own = listenerOf(guest);
   // Cell would take the port from the program's image.
   if (own && own.port === undefined) {

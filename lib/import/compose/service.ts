@@ -52,10 +52,7 @@ export function folderOf({ name }: Service): string {
 }
 
 /** Changes each variable and each word of a command or the check. `label` is the variable's name, or the word before. */
-export function rewriteTexts(
-  service: Service,
-  change: (value: Placed, label: string) => string,
-): void {
+export function rewriteTexts(service: Service, change: (value: Placed, label: string) => string): void {
   const { env, commands, entry } = service;
   for (const [name, value] of env) env.set(name, { ...value, text: change(value, name) });
   const changed = (key: string, words: readonly string[]): string[] =>

@@ -12,10 +12,7 @@ const COMMON_KEYS = ["user", "platform", "stop_signal"];
  * Turns each worker that shares a volume with a service of its image into a sidecar of that service. Returns the
  * remaining services.
  */
-export function withoutSidecars(
-  context: Context,
-  storage: ReadonlyMap<Service, Storage>,
-): Service[] {
+export function withoutSidecars(context: Context, storage: ReadonlyMap<Service, Storage>): Service[] {
   const all = [...storage.keys()];
   const volumesOf = (one: Service): Set<string> =>
     new Set(storage.get(one)!.volumes.values().filter((id) => id !== ""));

@@ -27,9 +27,7 @@ export function imageRecipes(
       isEssential: false,
     }),
   };
-  return new Map(
-    [...lines].map(([name, line]) => [name, { ...recipe, command: commandOf(line) }]),
-  );
+  return new Map([...lines].map(([name, line]) => [name, { ...recipe, command: commandOf(line) }]));
 }
 
 /** Imports the Dockerfile as if it stood alone, and adds a release command. Returns undefined without a Dockerfile. */

@@ -102,10 +102,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
   }
   const isTexts = (list: unknown): boolean => Array.isArray(list) && list.every((text) => typeof text === "string");
   if (!isTable(native) || !Object.values(native).every(isTexts)) throw wrong("native", "lists of platforms");
-  if (
-    !isTable(shown) || !Object.keys(shown).every(isInnerName) ||
-    !Object.values(shown).every(isPath)
-  ) {
+  if (!isTable(shown) || !Object.keys(shown).every(isInnerName) || !Object.values(shown).every(isPath)) {
     throw wrong("shown", "names of paths in the package");
   }
   const isFree = (name: string): boolean => isPath(`${folder}/${name}`) && !isBehindLink(`${folder}/${name}`, links);

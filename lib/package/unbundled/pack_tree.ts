@@ -49,11 +49,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   assertSize(needed.content, request.configFolder);
   const hasFolder = needsProgramFormat(request.config) || beforeReleaseOf(request.config) !== undefined ||
     Boolean(request.config.writable?.length);
-  const layout = new TreeLayout(
-    needed.content,
-    needed.entry,
-    hasFolder ? [configFile(request.configFolder)] : [],
-  );
+  const layout = new TreeLayout(needed.content, needed.entry, hasFolder ? [configFile(request.configFolder)] : []);
   const nameOf = (path: string): string =>
     declared.has(path) ? join(SEEDS_FOLDER, relative(request.configFolder, path)) : layout.nameOf(path)!;
   const contents = new Map([...needed.content.files].sort().map((file) => [file, sourceFile(file)]));

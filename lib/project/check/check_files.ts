@@ -71,10 +71,7 @@ export interface CheckReport {
  * Checks that the exports of TypeScript files are serializable, and type-checks the files, including their calls of
  * other services. Writes the declarations of those services. Throws if a file cannot be read at all.
  */
-export async function checkFiles(
-  files: readonly string[],
-  options: CheckOptions = {},
-): Promise<CheckReport> {
+export async function checkFiles(files: readonly string[], options: CheckOptions = {}): Promise<CheckReport> {
   const paths = [...new Set(files.map(resolveSourceFile))];
   const report: CheckReport = { files: paths, services: [], problems: [], warnings: [] };
   const declared: DeclaredEvents[] = [];

@@ -7,11 +7,7 @@ import type { Problem } from "./problem.ts";
  * Adds the reason to the type checker's error about a missing "cell:NAME". Only the checker knows which mentions of the
  * name are imports.
  */
-export function explainMissing(
-  problem: Problem,
-  missing: ReadonlyMap<string, CellError>,
-  offline: boolean,
-): Problem {
+export function explainMissing(problem: Problem, missing: ReadonlyMap<string, CellError>, offline: boolean): Problem {
   const [, name = ""] = /^Cannot find module 'cell:([^']+)'/.exec(problem.message) ?? [];
   const error = missing.get(name);
   if (error === undefined) return problem;

@@ -50,12 +50,7 @@ async function change(host: JobHost, ref: string, path: string): Promise<JobResu
   return await push(store, host, ref, commit, (found) => found === parent);
 }
 
-async function snapshot(
-  host: JobHost,
-  ref: string,
-  files: GitFiles,
-  message: string,
-): Promise<JobResults["snapshot"]> {
+async function snapshot(host: JobHost, ref: string, files: GitFiles, message: string): Promise<JobResults["snapshot"]> {
   const store = storeOf(() => undefined);
   const tree = await writeFiles(store, undefined, files);
   return await push(store, host, ref, await writeCommit(store, tree, undefined, message, SNAPSHOT_SECONDS), () => true);

@@ -201,10 +201,7 @@ async function choose(
  * Returns a test for the author's own services that run from source files during development, and so need no
  * installing.
  */
-async function providerOf(
-  agent: AgentClient | undefined,
-  isRemote: boolean,
-): Promise<Installation["isProvided"]> {
+async function providerOf(agent: AgentClient | undefined, isRemote: boolean): Promise<Installation["isProvided"]> {
   const own = ownAuthor()?.authority;
   const present = own === undefined ? [] : await agent?.origins() ?? [];
   const isFromFiles = (service: string): boolean =>

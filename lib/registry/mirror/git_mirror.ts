@@ -74,11 +74,7 @@ export class GitMirror implements HistorySource {
     if (this.#isHint && address.kind === "path" && address.text !== this.name) {
       throw new CellError("PERMISSION_DENIED", "a record may name a folder only by its absolute path");
     }
-    return await new RemoteGitRepository(address, { isAnonymous: this.#isHint }).readFirst(
-      refs,
-      [folder],
-      signal,
-    );
+    return await new RemoteGitRepository(address, { isAnonymous: this.#isHint }).readFirst(refs, [folder], signal);
   }
 }
 

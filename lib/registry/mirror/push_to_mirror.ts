@@ -157,10 +157,7 @@ async function pushMissing(
     if (!services.has(service) || target.refs.has(packageRef("package", sha256))) continue;
     const snapshots = await findSnapshots(release, sources);
     if (snapshots !== undefined) {
-      await pushSnapshots(
-        target,
-        new Map([...snapshots].filter(([ref]) => !target.refs.has(ref))),
-      );
+      await pushSnapshots(target, new Map([...snapshots].filter(([ref]) => !target.refs.has(ref))));
       if (snapshots.size > 0) target.completed.add(service);
     } else {
       warnings.push(

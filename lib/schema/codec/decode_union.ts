@@ -177,10 +177,7 @@ function readDiscriminated(
 ): string {
   const { program } = source;
   const key = textBytes(objects.property);
-  const keyName = program.constant(
-    `name ${objects.property}`,
-    () => new TextEncoder().encode(objects.property),
-  );
+  const keyName = program.constant(`name ${objects.property}`, () => new TextEncoder().encode(objects.property));
   const values = objects.members.flatMap((member) => member.values);
   const tag = program.functionFor({}, (name) => tagFunction(source, name, objects));
   const choices = objects.members.map(({ values: own, type }) =>

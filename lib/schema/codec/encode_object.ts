@@ -12,12 +12,7 @@ import { mapHeaderBytes, type ObjectType, textBytes, wireOrder } from "./wire_la
 export function objectFunction(source: EncoderSource, name: string, written: Type, type: ObjectType): string {
   const { program } = source;
   const names = wireOrder(type, program.definitions);
-  let before = source.refuse(
-    `typeof v !== "object" || v === null`,
-    () => program.expected(written),
-    "v",
-    "at",
-  );
+  let before = source.refuse(`typeof v !== "object" || v === null`, () => program.expected(written), "v", "at");
   const hasRequired = names.some((property) => !type.properties[property]!.optional);
   // Otherwise an array, a Map, a Date or a Promise would pass for an object whose properties are all absent.
   if (!hasRequired) before += source.refuse("isContainer(v)", () => program.expected(written), "v", "at");
@@ -68,12 +63,7 @@ function propertyPieces(source: EncoderSource, name: string, property: Property,
   return [combined.bytesMax === undefined ? { code, bytesMax: undefined } : { code, bytesMax: combined.bytesMax }];
 }
 
-function indexEntries(
-  source: EncoderSource,
-  names: readonly string[],
-  type: Type,
-  nameChecks: TextChecks = {},
-): Piece {
+function indexEntries(source: EncoderSource, names: readonly string[], type: Type, nameChecks: TextChecks = {}): Piece {
   const { program } = source;
   const at = "keyed(at, key)";
   const entry = sequence(program, [source.write(type, "x", at)]);

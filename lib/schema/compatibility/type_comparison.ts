@@ -394,13 +394,7 @@ export class Comparison {
   }
 
   /** Compares two lists position by position. */
-  compareLists(
-    from: ElementList,
-    to: ElementList,
-    path: string,
-    sides: Sides,
-    unit: "element" | "argument",
-  ): void {
+  compareLists(from: ElementList, to: ElementList, path: string, sides: Sides, unit: "element" | "argument"): void {
     const { direction } = sides;
     const what = `an ${unit}`;
     for (const moved of movedNames(labelsOf(from), labelsOf(to))) {

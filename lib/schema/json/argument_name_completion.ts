@@ -40,11 +40,7 @@ const PART = /[\w$-]+(?=\.|:?=)/y;
  * Splits a word into its leading path of declared names and the rest: `=3` for `size.max=3`, and "" for `size.`.
  * Declared names may contain spaces or dots, so the longest match wins.
  */
-export function readNames(
-  word: string,
-  method: Method,
-  definitions: Definitions,
-): { path: string[]; rest: string } {
+export function readNames(word: string, method: Method, definitions: Definitions): { path: string[]; rest: string } {
   const path: string[] = [];
   for (let at = 0;;) {
     PART.lastIndex = at;

@@ -115,13 +115,7 @@ export function isList(type: Type, definitions: Definitions): boolean {
   return list !== undefined || lists !== undefined;
 }
 
-function noSuchPlace(
-  type: Type,
-  name: string,
-  existing: unknown,
-  shown: string,
-  definitions: Definitions,
-): CellError {
+function noSuchPlace(type: Type, name: string, existing: unknown, shown: string, definitions: Definitions): CellError {
   const where = shown === "" ? "the argument" : shown;
   if (isList(type, definitions)) {
     return new CellError("INVALID_ARGUMENT", `${where} is a list: expected a number after it, found "${name}"`);

@@ -191,13 +191,7 @@ class JsonReader {
     return this.read(json, member, path, depth + 1);
   }
 
-  #tryEach(
-    json: object,
-    decision: Decision,
-    members: readonly Alternative[],
-    path: string,
-    depth: number,
-  ): Attempt {
+  #tryEach(json: object, decision: Decision, members: readonly Alternative[], path: string, depth: number): Attempt {
     const isPlain = members.every((member) => isPlainJson(member, this.definitions));
     // Check for misspelt keys against all members first. Otherwise a member that does not declare the property would
     // accept the object and silently drop it.

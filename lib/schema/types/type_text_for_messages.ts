@@ -8,10 +8,7 @@ const TEXT_LENGTH_MAX = 80;
  * Formats a type as TypeScript for messages, on one shortened line. References and defined types show only their name.
  * `names` is the definitions or, for callers with many types, a function that looks up a type's name.
  */
-export function typeText(
-  type: Type,
-  names: Definitions | ((type: Type) => string | undefined) = {},
-): string {
+export function typeText(type: Type, names: Definitions | ((type: Type) => string | undefined) = {}): string {
   const find = typeof names === "function" ? names : (wanted: Type) => nameIn(names, wanted);
   const text = find(type) ?? typeLine(type, (name) => name, TEXT_LENGTH_MAX);
   return text.length <= TEXT_LENGTH_MAX ? text : `${text.slice(0, TEXT_LENGTH_MAX - 3)}...`;

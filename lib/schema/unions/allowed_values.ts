@@ -18,12 +18,7 @@ const known = new WeakMap<Definitions, WeakMap<Type, Admission[]>>();
  * Returns the value categories and literals that a type allows. Undefined counts as nil in a list, and as absent in a
  * property.
  */
-export function admissionOf(
-  type: Type,
-  definitions: Definitions,
-  isElement: boolean,
-  isOptional = false,
-): Admission {
+export function admissionOf(type: Type, definitions: Definitions, isElement: boolean, isOptional = false): Admission {
   const resolved = resolve(type, definitions);
   let types = known.get(definitions);
   if (types === undefined) known.set(definitions, types = new WeakMap());
@@ -76,11 +71,7 @@ function rowsOf(kind: Exclude<Type["kind"], "literal">, isElement: boolean): num
 }
 
 /** Returns the values that a member allows at a property or index, or undefined if it declares nothing there. */
-export function admissionAt(
-  member: Alternative,
-  at: string | number,
-  definitions: Definitions,
-): Admission | undefined {
+export function admissionAt(member: Alternative, at: string | number, definitions: Definitions): Admission | undefined {
   const of = (type: Type | undefined, isOptional: boolean): Admission | undefined =>
     type === undefined ? undefined : admissionOf(type, definitions, typeof at === "number", isOptional);
   switch (member.kind) {

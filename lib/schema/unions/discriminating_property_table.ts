@@ -5,11 +5,7 @@ import { type Members, Row, type Test } from "./decision_automaton.ts";
  * Builds the test of one property or index. `admissions` holds the values allowed by each member that declares it.
  * `everyone` is the set of all members.
  */
-export function testAt(
-  at: string | number,
-  admissions: ReadonlyMap<number, Admission>,
-  everyone: Members,
-): Test {
+export function testAt(at: string | number, admissions: ReadonlyMap<number, Admission>, everyone: Members): Test {
   const having: Members[] = new Array(Row.literals).fill(0n);
   const literals = new Map<string | number, Members>();
   let declaring = 0n;

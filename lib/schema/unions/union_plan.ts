@@ -74,11 +74,7 @@ const plans = new WeakMap<Definitions, WeakMap<Type, { plan: UnionPlan; steps: n
  * Returns the plan for a union. Throws INVALID_ARGUMENT if two members would decode one value differently; the message
  * has the value and a suggested fix. `charge` is called with the number of steps of work, and may abort by throwing.
  */
-export function unionPlan(
-  type: Type,
-  definitions: Definitions,
-  charge: (steps: number) => void = () => {},
-): UnionPlan {
+export function unionPlan(type: Type, definitions: Definitions, charge: (steps: number) => void = () => {}): UnionPlan {
   const resolved = resolve(type, definitions);
   if (resolved.kind !== "union") return planOf([resolved], definitions, charge);
   let known = plans.get(definitions);

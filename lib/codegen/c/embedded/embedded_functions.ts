@@ -8,12 +8,7 @@ import type { BoundedType, BoundedTypes } from "./bounded_types.ts";
 const CLIENT = "cell_mcu_client *client";
 
 /** Returns a method's function, and for a stream also the function that reads an item. Adds the method's table. */
-export function embeddedFunctions(
-  service: string,
-  method: Operation,
-  names: CTypes,
-  types: BoundedTypes,
-): CFunction[] {
+export function embeddedFunctions(service: string, method: Operation, names: CTypes, types: BoundedTypes): CFunction[] {
   const identifiers = names.localNames(method.params, ["client", "args", "result"]);
   const isWholeBody = method.params.length === 1 && method.params[0]!.form === "single";
   const params = method.params.map((param, index) => {

@@ -143,12 +143,7 @@ function withConstraint(context: ReadContext, type: Type, constraint: Constraint
 }
 
 /** Defines a constrained version of a named type that has not been read yet. */
-function narrowedLater(
-  context: ReadContext,
-  name: Type & { kind: "ref" },
-  constraint: Constraint,
-  place: Place,
-): Type {
+function narrowedLater(context: ReadContext, name: Type & { kind: "ref" }, constraint: Constraint, place: Place): Type {
   const { definitions, problems } = context;
   const body = (): Definition => {
     const type = resolve(name, definitions.types);

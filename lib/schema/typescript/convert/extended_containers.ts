@@ -27,10 +27,7 @@ export function convertExtended(context: ReadContext, type: ts.ObjectType, place
 }
 
 /** Returns the container type, such as an array, that an interface extends directly or through other interfaces. */
-function containerBelow(
-  context: ReadContext,
-  type: ts.Type,
-): { type: ts.Type; written: Written } | undefined {
+function containerBelow(context: ReadContext, type: ts.Type): { type: ts.Type; written: Written } | undefined {
   const { compiler, checker } = context;
   for (const declaration of type.getSymbol()?.declarations ?? []) {
     if (!compiler.isInterfaceDeclaration(declaration)) continue;

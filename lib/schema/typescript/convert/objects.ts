@@ -61,11 +61,7 @@ export function convertProperties(context: ReadContext, type: ts.Type, place: Pl
     const isComputed = isBehaviourOfClass(context, property);
     if (isComputed && !isGetter(context, property)) continue;
     const declaration = property.valueDeclaration ?? property.declarations?.[0];
-    const at = inside(
-      place,
-      step(property, declaration),
-      declaration && ownNode(context, nameNode(declaration)),
-    );
+    const at = inside(place, step(property, declaration), declaration && ownNode(context, nameNode(declaration)));
     if (isComputed && hasData && !isPlainGetter(context, property)) {
       if (at.node !== place.node) problems.warn(at, UNSENT_GETTER);
       continue;

@@ -72,13 +72,7 @@ export function createProgram(parts: ProgramParts): SourceProgram {
     useCaseSensitiveFileNames: true,
     getCurrentDirectory: () => dirname(entry),
   };
-  const resolution = new ModuleResolution(
-    compiler,
-    settings.options,
-    moduleHost,
-    runtimeTypes !== undefined,
-    entry,
-  );
+  const resolution = new ModuleResolution(compiler, settings.options, moduleHost, runtimeTypes !== undefined, entry);
 
   const textOf = (path: string): string | undefined => {
     if (path === SDK_FILE) return sdkDeclaration();
@@ -88,11 +82,7 @@ export function createProgram(parts: ProgramParts): SourceProgram {
     remotes.set(service, declarations);
     return declarations ?? `declare module ${JSON.stringify(`cell:${service}`)};`;
   };
-  const parse = (
-    path: string,
-    text: string,
-    options: ts.ScriptTarget | ts.CreateSourceFileOptions,
-  ): ts.SourceFile => {
+  const parse = (path: string, text: string, options: ts.ScriptTarget | ts.CreateSourceFileOptions): ts.SourceFile => {
     const known = parts.parsed.get(path);
     if (known !== undefined && known.text === text) return known;
     // Let the compiler parse JSDoc only in JavaScript files, where it holds types. `../constraints/jsdoc.ts` parses the
