@@ -37,8 +37,9 @@ describe.skipIf(process.platform !== "linux" || lacksSsh())("cell upgrade", () =
 
   test("a binary that does not start, or is older, changes nothing", async () => {
     expect((await upgrade("/bin/false")).stderr).toMatch(/stops at ann: .*does not start/);
-    const older = await ann.cell(["__upgrade", "install", fakeBuild(ann, "0.0.1", "exit 1")]);
-    expect(older.stderr).toContain("needs --allow-downgrade");
+    for (const [version, words] of [["0.4.0", "needs --allow-downgrade"], ["0.3.0", "to 0.4.0 at most"]] as const) {
+      expect((await ann.cell(["__upgrade", "install", fakeBuild(ann, version, "exit 1")])).stderr).toContain(words);
+    }
     expect(await runs(ann, BINARY)).toBe(true);
   });
 
