@@ -1,6 +1,6 @@
 import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
 import { nameList, SECOND } from "../../lib/base/mod.ts";
-import { type Check, type CheckResult, ok, warn } from "../../lib/doctor/mod.ts";
+import { type CheckResult, type Checks, ok, warn } from "../../lib/doctor/mod.ts";
 import { refusedText } from "../observe/fleet_status_lines.ts";
 import { tryAgent } from "../../lib/service/agent_client/mod.ts";
 
@@ -8,10 +8,10 @@ import { tryAgent } from "../../lib/service/agent_client/mod.ts";
 const AGENT_MS_MAX = 2 * SECOND;
 
 /** The checks of `cell doctor` that compare the nodes of the cluster. */
-export const FLEET_CHECKS: readonly Check[] = [
-  { name: "presets", run: () => withFleet(({ nodes }) => examinePresets(nodes)) },
-  { name: "placement", run: () => withFleet(examineKept) },
-];
+export const FLEET_CHECKS: Checks = {
+  presets: () => withFleet(({ nodes }) => examinePresets(nodes)),
+  placement: () => withFleet(examineKept),
+};
 
 async function withFleet(examine: (fleet: FleetStatus) => CheckResult): Promise<CheckResult> {
   const finding = await tryAgent(AGENT_MS_MAX, async (agent) => examine(await agent.fleet()));

@@ -1,32 +1,23 @@
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { SECOND } from "../base/mod.ts";
-import { home, nodeFile, readNodeFile } from "../host/home/mod.ts";
-import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
+import { readNodeFile } from "../host/home/mod.ts";
+import { type CheckResult, fail, ok, warn } from "./check.ts";
 import { takeSnapshot } from "../service/inspect/mod.ts";
 import { ambiguousAmounts, unreadTomlFiles } from "../host/toml/mod.ts";
 
-/** Checks that `node.toml` can be read. */
-export const NODE_FILE: Check = { name: "node.toml", run: () => examineNodeFile(nodeFile()) };
-
-/** Checks that `state.db` can be read. */
-export const STATE: Check = { name: "state.db", run: () => examineState(join(home(), "state.db")) };
-
 /** Checks that the agent runs and answers. */
-export const AGENT: Check = {
-  name: "nucleus",
-  run: async () => {
-    const { agent, refusal, node, processes } = await takeSnapshot();
-    if (refusal !== undefined) return warn(`refuses (${refusal})`, "run `cell doctor` outside of the sandbox");
-    if (agent === "silent") {
-      return warn("is running, but does not answer", "it is starting, or hangs: `cell logs nucleus`");
-    }
-    if (node !== null) return ok(`running, node ${node.node}, pid ${node.pid}, version ${node.version}`);
-    const deployed = processes.filter(({ number }) => number !== null).length;
-    if (deployed === 0) return ok("not running; `cell up` starts it");
-    return warn(`not running, ${deployed} of its instances are`, "`cell up` starts it; it takes them over as they are");
-  },
-};
+export async function checkAgent(): Promise<CheckResult> {
+  const { agent, refusal, node, processes } = await takeSnapshot();
+  if (refusal !== undefined) return warn(`refuses (${refusal})`, "run `cell doctor` outside of the sandbox");
+  if (agent === "silent") {
+    return warn("is running, but does not answer", "it is starting, or hangs: `cell logs nucleus`");
+  }
+  if (node !== null) return ok(`running, node ${node.node}, pid ${node.pid}, version ${node.version}`);
+  const deployed = processes.filter(({ number }) => number !== null).length;
+  if (deployed === 0) return ok("not running; `cell up` starts it");
+  return warn(`not running, ${deployed} of its instances are`, "`cell up` starts it; it takes them over as they are");
+}
 
 /** The finding for a node.toml at `path`. */
 export function examineNodeFile(path: string): CheckResult {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type Delegation, delegationOf, type DelegationProblem } from "../host/sandbox/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../host/home/mod.ts";
-import { type Check, type CheckResult, ok, warn } from "./check.ts";
+import { type CheckResult, ok, warn } from "./check.ts";
 import { instanceSandboxes } from "../service/inspect/mod.ts";
 
 /** The facts that decide how resource limits are enforced. */
@@ -31,9 +31,6 @@ const WITHOUT = {
   pids: "the agent counts processes",
 } as const;
 
-/** Checks what enforces `memory`, `cpu` and `processes` in `[cell.capsid]`. */
-export const LIMITS: Check = { name: "limits", run: () => examineLimits(limitFacts()) };
-
 /** Returns the finding on resource limits. A missing controller is a warning only if a running service needs it. */
 export function examineLimits(facts: LimitFacts): CheckResult {
   if (facts.platform !== "linux") return ok("none: memory, CPU and processes are limited on Linux only");
@@ -60,7 +57,8 @@ function causeOf(
   return [`the agent's control group lacks ${missing.join(" and ")}`, cure];
 }
 
-function limitFacts(): LimitFacts {
+/** Reads the facts that decide what enforces `memory`, `cpu` and `processes` in `[cell.capsid]`. */
+export function limitFacts(): LimitFacts {
   const agent = ownerOf({ service: NUCLEUS, number: undefined })?.pid;
   const limits = instanceSandboxes().flatMap((sandbox) => [sandbox.memoryBytes, sandbox.cpuShare, sandbox.processes]);
   return {

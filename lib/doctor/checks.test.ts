@@ -18,9 +18,9 @@ import {
 } from "./network_check.ts";
 import { examineNodeFile, examineState } from "./agent_check.ts";
 import { examineFileDescriptors, examineMemory } from "./resources_check.ts";
-import { examineProcesses, examineSession, SESSIONS } from "./process_sessions_check.ts";
-import { examineRefusal, SHARED_MEMORY } from "./shared_memory_check.ts";
-import { examineKernel, LIBC, TYPE_CHECKER } from "./runtime_check.ts";
+import { checkSessions, examineProcesses, examineSession } from "./process_sessions_check.ts";
+import { checkSharedMemory, examineRefusal } from "./shared_memory_check.ts";
+import { checkLibc, checkTypeChecker, examineKernel } from "./runtime_check.ts";
 
 const isRoot = process.getuid?.() === 0;
 let folder: string;
@@ -102,13 +102,13 @@ test("a run folder that is open to others fails and says how to close it", () =>
   expect(open.advice).toContain(`chmod 700 ${run}`);
 });
 
-test("libc and the embedded type checker are found here", async () => {
-  expect((await LIBC.run()).status).toBe("ok");
-  expect((await TYPE_CHECKER.run()).status).toBe("ok");
+test("libc and the embedded type checker are found here", () => {
+  expect(checkLibc().status).toBe("ok");
+  expect(checkTypeChecker().status).toBe("ok");
 });
 
 test("a process that starts in a session of its own can be an agent", async () => {
-  expect(await SESSIONS.run()).toMatchObject({ status: "ok" });
+  expect(await checkSessions()).toMatchObject({ status: "ok" });
   expect(examineSession(42, { group: 42, session: 42 }).status).toBe("ok");
   const kept = examineSession(42, { group: 42, session: 7 });
   expect(kept).toMatchObject({ status: "fail", found: "a child is in session 7 and group 42, not in its own" });
@@ -203,15 +203,15 @@ async function inHome<T>(run: () => Promise<T> | T): Promise<T> {
 }
 
 test("shared memory works on a machine that runs tests, and nothing is left of trying it", async () => {
-  const found = await inHome(() => SHARED_MEMORY.run());
+  const found = await inHome(checkSharedMemory);
   expect(found).toMatchObject({ status: "ok", found: expect.stringMatching(/^a connection moved/) });
   expect(readdirSync(join(folder, "home/run"))).toEqual([]);
 });
 
 test("a secret that others can read keeps connections on their sockets, and that is said", async () => {
-  await inHome(() => SHARED_MEMORY.run());
+  await inHome(checkSharedMemory);
   chmodSync(join(folder, "home/keys/local.key"), 0o644);
-  const found = await inHome(() => SHARED_MEMORY.run());
+  const found = await inHome(checkSharedMemory);
   expect(found.status).toBe("warn");
   expect(found.found).toContain("local.key");
 });
@@ -242,7 +242,7 @@ test("what the environment chooses is shown, and what is no transport fails with
     ];
     for (const [value, status, text] of shown) {
       process.env["CELL_TRANSPORT"] = value;
-      const found = await inHome(() => SHARED_MEMORY.run());
+      const found = await inHome(checkSharedMemory);
       expect(found).toMatchObject({ status, found: expect.stringContaining(text) });
     }
   } finally {

@@ -1,4 +1,4 @@
-import { type Check, fail, ok } from "./check.ts";
+import { fail, ok } from "./check.ts";
 
 /**
  * An earlier time means that the clock was never set, since this version of Cell did not exist. Boards without a
@@ -6,9 +6,6 @@ import { type Check, fail, ok } from "./check.ts";
  */
 const EARLIEST = Date.UTC(2026, 0, 1);
 const LATEST = Date.UTC(2100, 0, 1);
-
-/** Checks that the system clock shows a plausible date. */
-export const CLOCK: Check = { name: "clock", run: () => examineClock(Date.now()) };
 
 /** The finding for a clock that shows `now`. */
 export function examineClock(now: number) {

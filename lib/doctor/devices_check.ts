@@ -5,7 +5,7 @@ import { stateFile } from "../host/home/mod.ts";
 import { isWithin, resolvedPath } from "../host/sandbox/mod.ts";
 import { textIfReadable } from "../host/sys/mod.ts";
 import { packageManifest, programSettings } from "../package/mod.ts";
-import { type Check, type CheckResult, ok, warn } from "./check.ts";
+import { type CheckResult, ok, warn } from "./check.ts";
 
 /** A device in `read` or `write` of a service's `[cell.capsid]`. */
 interface ListedDevice {
@@ -21,16 +21,13 @@ const GROUP_BITS_SHIFT = 3;
 const THEN = "then `cell down` and `cell up` in a new login";
 
 /** Whether this user may open the devices that services list. It opens none, since that resets some serial devices. */
-export const DEVICES: Check = {
-  name: "devices",
-  async run() {
-    const devices = await listedDevices();
-    const closed = devices.filter(({ path, rights }) => !succeeds(() => accessSync(path, rights))).map(explain);
-    if (closed.length === 0) return ok(devices.length === 0 ? "no service lists one" : "services can open theirs");
-    const all = (key: "found" | "advice"): unknown[] => [...new Set(closed.map((finding) => finding[key]))];
-    return warn(all("found").join("; "), all("advice").join("\n"));
-  },
-};
+export async function checkDevices(): Promise<CheckResult> {
+  const devices = await listedDevices();
+  const closed = devices.filter(({ path, rights }) => !succeeds(() => accessSync(path, rights))).map(explain);
+  if (closed.length === 0) return ok(devices.length === 0 ? "no service lists one" : "services can open theirs");
+  const all = (key: "found" | "advice"): unknown[] => [...new Set(closed.map((finding) => finding[key]))];
+  return warn(all("found").join("; "), all("advice").join("\n"));
+}
 
 function explain({ service, path, rights }: ListedDevice): CheckResult {
   const stats = orElse(() => statSync(path), undefined);

@@ -1,57 +1,61 @@
+import { release, totalmem, type } from "node:os";
+import { join } from "node:path";
 import { answerWithin, SECOND } from "../base/mod.ts";
-import { type Check, type CheckResult, fail, type SelfCommand, warn } from "./check.ts";
-import { CLOCK } from "./clock_check.ts";
-import { DEVICES } from "./devices_check.ts";
-import { DISK, GROWING, HOME, RUN_FOLDER } from "./home_check.ts";
-import { IDENTITY, KEY_FILES } from "./identity_check.ts";
-import { IMAGES } from "./images_check.ts";
-import { LIMITS } from "./cgroup_limits_check.ts";
-import { LINGER } from "./systemd_linger_check.ts";
-import { ADDRESSES, CLUSTER, MULTICAST, NETWORK } from "./network_check.ts";
-import { AGENT, NODE_FILE, STATE } from "./agent_check.ts";
-import { CORES, FILE_DESCRIPTORS, MEMORY } from "./resources_check.ts";
-import { KERNEL, LIBC, TYPE_CHECKER } from "./runtime_check.ts";
-import { LANDLOCK, SANDBOX } from "./sandbox_check.ts";
-import { PROCESSES, SESSIONS } from "./process_sessions_check.ts";
-import { SHARED_MEMORY } from "./shared_memory_check.ts";
-import { SERVICES, SOCKETS, STALE_SOCKETS } from "./sockets_check.ts";
+import { type Check, type CheckResult, type Checks, fail, type SelfCommand, warn } from "./check.ts";
+import { home, nodeFile } from "../host/home/mod.ts";
+import { tightestMemory } from "../host/sys/mod.ts";
+import { checkAgent, examineNodeFile, examineState } from "./agent_check.ts";
+import { examineLimits, limitFacts } from "./cgroup_limits_check.ts";
+import { examineClock } from "./clock_check.ts";
+import { checkDevices } from "./devices_check.ts";
+import { checkGrowingFolders, examineDisk, examineHome, examineRunFolder, nearestFolder } from "./home_check.ts";
+import { examineIdentity, examineKeyFiles } from "./identity_check.ts";
+import { checkImages } from "./images_check.ts";
+import { checkAddresses, checkCluster, checkMulticast, checkNetwork } from "./network_check.ts";
+import { checkProcesses, checkSessions } from "./process_sessions_check.ts";
+import { checkCores, checkFileDescriptors, examineMemory } from "./resources_check.ts";
+import { checkLibc, checkTypeChecker, examineKernel } from "./runtime_check.ts";
+import { checkSandbox, examineLandlock, sandboxFacts } from "./sandbox_check.ts";
+import { checkSharedMemory } from "./shared_memory_check.ts";
+import { checkServices, checkSockets, checkStaleSockets } from "./sockets_check.ts";
+import { examineLinger, userManager } from "./systemd_linger_check.ts";
 
 /** The checks of `cell doctor`, ordered so that each comes after the checks of its prerequisites. */
-const CHECKS: readonly Check[] = [
-  KERNEL,
-  CORES,
-  MEMORY,
-  FILE_DESCRIPTORS,
-  PROCESSES,
-  CLOCK,
-  LIBC,
-  TYPE_CHECKER,
-  SESSIONS,
-  HOME,
-  RUN_FOLDER,
-  DISK,
-  GROWING,
-  NODE_FILE,
-  STATE,
-  KEY_FILES,
-  IDENTITY,
-  SOCKETS,
+const CHECKS: Checks = {
+  kernel: () => examineKernel(type(), release()),
+  cores: checkCores,
+  memory: () => examineMemory(tightestMemory(), totalmem()),
+  "file descriptors": checkFileDescriptors,
+  processes: checkProcesses,
+  clock: () => examineClock(Date.now()),
+  libc: checkLibc,
+  "type checker": checkTypeChecker,
+  sessions: checkSessions,
+  home: () => examineHome(home()),
+  "run folder": () => examineRunFolder(join(home(), "run")),
+  disk: () => examineDisk(nearestFolder(home())),
+  "logs, packages": checkGrowingFolders,
+  "node.toml": () => examineNodeFile(nodeFile()),
+  "state.db": () => examineState(join(home(), "state.db")),
+  "key files": () => examineKeyFiles(join(home(), "keys")),
+  identity: () => examineIdentity(join(home(), "keys"), Date.now()),
+  "unix sockets": checkSockets,
   // This must come early, because any later check that lists instances removes stale sockets.
-  STALE_SOCKETS,
-  SHARED_MEMORY,
-  SANDBOX,
-  LANDLOCK,
-  LIMITS,
-  IMAGES,
-  DEVICES,
-  LINGER,
-  AGENT,
-  SERVICES,
-  NETWORK,
-  ADDRESSES,
-  MULTICAST,
-  CLUSTER,
-];
+  "stale sockets": checkStaleSockets,
+  "shared memory": checkSharedMemory,
+  sandbox: checkSandbox,
+  Landlock: () => examineLandlock(sandboxFacts()),
+  limits: () => examineLimits(limitFacts()),
+  images: checkImages,
+  devices: checkDevices,
+  "after logout": () => examineLinger(userManager()),
+  nucleus: checkAgent,
+  services: checkServices,
+  network: checkNetwork,
+  addresses: checkAddresses,
+  multicast: checkMulticast,
+  cluster: checkCluster,
+};
 /** The timeout of one check. A check that exceeds it fails. */
 const CHECK_TIMEOUT_MS = 10 * SECOND;
 
@@ -60,14 +64,14 @@ const CHECK_TIMEOUT_MS = 10 * SECOND;
  * throws only warns that it was not made.
  */
 export async function* examineMachine(
-  further: readonly Check[] = [],
+  further: Checks = {},
   selfCommand?: SelfCommand,
 ): AsyncGenerator<CheckResult & { name: string }, void, void> {
   let hasHome = true;
-  for (const check of [...CHECKS, ...further]) {
+  for (const [name, check] of Object.entries({ ...CHECKS, ...further })) {
     const finding = await runCheck(check, hasHome, selfCommand);
-    if (check === HOME) hasHome = finding.status !== "fail";
-    yield { name: check.name, ...finding };
+    if (name === "home") hasHome = finding.status !== "fail";
+    yield { name, ...finding };
   }
 }
 
@@ -75,9 +79,9 @@ async function runCheck(check: Check, hasHome: boolean, selfCommand?: SelfComman
   const late = (): CheckResult =>
     fail(`no answer within ${CHECK_TIMEOUT_MS / SECOND} s`, "look for a process or a disk that hangs");
   try {
-    return await answerWithin(Promise.resolve(check.run(selfCommand)), CHECK_TIMEOUT_MS, late);
+    return await answerWithin(Promise.resolve(check(selfCommand)), CHECK_TIMEOUT_MS, late);
   } catch (error) {
-    if (!hasHome) return warn("not checked: the home cannot be used", `see "${HOME.name}" above`);
+    if (!hasHome) return warn("not checked: the home cannot be used", 'see "home" above');
     return fail(error instanceof Error ? error.message : String(error), "the message says what was attempted");
   }
 }

@@ -3,32 +3,18 @@ import { dirname, join } from "node:path";
 import { counted, MIB, succeeds } from "../base/mod.ts";
 import { home, sudoCommand } from "../host/home/mod.ts";
 import { effectiveUserId } from "../host/sys/mod.ts";
-import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
+import { type CheckResult, fail, ok, warn } from "./check.ts";
 
 /** The minimum free disk space. With less, a cache or a log may no longer fit. */
 const FREE_BYTES_MIN = 100 * MIB;
 /** Permission bits of others than the owner. */
 const FOREIGN_BITS = 0o077;
 
-/** Checks that Cell's home folder belongs to this user and is writable. */
-export const HOME: Check = { name: "home", run: () => examineHome(home()) };
-
-/** Checks that other users cannot access the sockets. */
-export const RUN_FOLDER: Check = { name: "run folder", run: () => examineRunFolder(join(home(), "run")) };
-
-/** Whether there is free space in the home. */
-export const DISK: Check = { name: "disk", run: () => examineDisk(nearestFolder(home())) };
-
 /** Checks the free space for logs, packages, images and data, each of which may be on its own disk. */
-export const GROWING: Check = {
-  name: "logs, packages",
-  run: () => {
-    const findings = ["logs", "packages", "images", "data"].map((name) =>
-      examineDisk(nearestFolder(join(home(), name)))
-    );
-    return findings.find(({ status }) => status !== "ok") ?? ok(`room for ${FREE_BYTES_MIN / MIB} MiB and more`);
-  },
-};
+export function checkGrowingFolders(): CheckResult {
+  const findings = ["logs", "packages", "images", "data"].map((name) => examineDisk(nearestFolder(join(home(), name))));
+  return findings.find(({ status }) => status !== "ok") ?? ok(`room for ${FREE_BYTES_MIN / MIB} MiB and more`);
+}
 
 /** The finding for a home at `path`. */
 export function examineHome(path: string): CheckResult {
@@ -73,7 +59,7 @@ export function examineDisk(folder: string): CheckResult {
 }
 
 /** The folder itself, or the nearest one above it that exists. */
-function nearestFolder(path: string): string {
+export function nearestFolder(path: string): string {
   return existsSync(path) ? path : nearestFolder(dirname(path));
 }
 

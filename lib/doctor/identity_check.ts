@@ -1,8 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DAY } from "../base/mod.ts";
-import { home } from "../host/home/mod.ts";
-import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
+import { type CheckResult, fail, ok, warn } from "./check.ts";
 
 /**
  * The minimum remaining validity of the certificate. It is renewed at 30 days, so less means that renewal has failed
@@ -11,12 +10,6 @@ import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
 const DAYS_LEFT_MIN = 15;
 /** The group and other permission bits, which key files must not have. */
 const FORBIDDEN_BITS = 0o077;
-
-/** Whether others can read the keys of this home. */
-export const KEY_FILES: Check = { name: "key files", run: () => examineKeyFiles(join(home(), "keys")) };
-
-/** Checks that this node has a valid identity for authenticating to other nodes. */
-export const IDENTITY: Check = { name: "identity", run: () => examineIdentity(join(home(), "keys"), Date.now()) };
 
 /** Returns the finding on the permissions of a key folder. Changes nothing. */
 export function examineKeyFiles(folder: string): CheckResult {

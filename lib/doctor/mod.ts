@@ -5,5 +5,5 @@
  * file descriptors? A check undoes everything that it changes, never throws, and gives advice when it fails. It fails
  * only if a service could not work, and warns if it is uncertain. `examine_machine.ts` runs the checks in order.
  */
-export { type Check, type CheckResult, type CheckStatus, ok, warn } from "./check.ts";
+export { type CheckResult, type Checks, type CheckStatus, ok, warn } from "./check.ts";
 export { examineMachine } from "./examine_machine.ts";

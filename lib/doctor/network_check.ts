@@ -4,7 +4,7 @@ import { tryAgent } from "../service/agent_client/mod.ts";
 import { answerWithin, minorityWarning, MINUTE, MS, SECOND } from "../base/mod.ts";
 import { DEFAULT_MULTICAST, ownInterfaces } from "../cluster/gossip/lan_discovery/mod.ts";
 import { nodeFile, readNodeFile } from "../host/home/mod.ts";
-import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
+import { type CheckResult, fail, ok, warn } from "./check.ts";
 
 /** The timeout for asking the agent. The agent's own check reports an agent that does not answer. */
 const AGENT_MS_MAX = 2 * SECOND;
@@ -16,43 +16,33 @@ const ECHO_MS_MAX = 300 * MS;
 const { group: GROUP } = DEFAULT_MULTICAST;
 
 /** Checks whether this node accepts connections from other nodes, and reports its addresses. */
-export const NETWORK: Check = {
-  name: "network",
-  run: async () => {
-    // Unlike `cluster`, this call works with an unreadable identity.
-    const condition = (await tryAgent(AGENT_MS_MAX, (agent) => agent.status()))?.network;
-    return condition === undefined
-      ? examineNetwork(undefined)
-      : examineCondition(condition) ?? examineNetwork(await tryAgent(AGENT_MS_MAX, (agent) => agent.cluster()));
-  },
-};
+export async function checkNetwork(): Promise<CheckResult> {
+  // Unlike `cluster`, this call works with an unreadable identity.
+  const condition = (await tryAgent(AGENT_MS_MAX, (agent) => agent.status()))?.network;
+  return condition === undefined
+    ? examineNetwork(undefined)
+    : examineCondition(condition) ?? examineNetwork(await tryAgent(AGENT_MS_MAX, (agent) => agent.cluster()));
+}
 
 /** Checks that this node is reachable at its advertised addresses. */
-export const ADDRESSES: Check = {
-  name: "addresses",
-  run: async () => {
-    const status = await tryAgent(AGENT_MS_MAX, (agent) => agent.cluster());
-    if (status === undefined || status.nodePort === null) return ok("none needed while the network is off");
-    return await examineAddresses(status.addresses, status.nodePort);
-  },
-};
+export async function checkAddresses(): Promise<CheckResult> {
+  const status = await tryAgent(AGENT_MS_MAX, (agent) => agent.cluster());
+  if (status === undefined || status.nodePort === null) return ok("none needed while the network is off");
+  return await examineAddresses(status.addresses, status.nodePort);
+}
 
 /** Whether nodes on the LAN can find each other by themselves. */
-export const MULTICAST: Check = {
-  name: "multicast",
-  run: async () => {
-    const isWanted = readNodeFile(nodeFile())?.network.isMulticast ?? true;
-    if (!isWanted) return ok("off in node.toml");
-    const interfaces = ownInterfaces();
-    return examineMulticast(interfaces, await echoes(interfaces));
-  },
-};
+export async function checkMulticast(): Promise<CheckResult> {
+  const isWanted = readNodeFile(nodeFile())?.network.isMulticast ?? true;
+  if (!isWanted) return ok("off in node.toml");
+  const interfaces = ownInterfaces();
+  return examineMulticast(interfaces, await echoes(interfaces));
+}
 
 /** Checks that the other nodes are alive. */
-export const CLUSTER: Check = {
-  name: "cluster",
-  run: async () => examineMembers(await tryAgent(AGENT_MS_MAX, (agent) => agent.members()) ?? []),
-};
+export async function checkCluster(): Promise<CheckResult> {
+  return examineMembers(await tryAgent(AGENT_MS_MAX, (agent) => agent.members()) ?? []);
+}
 
 /** Returns the finding for a network problem or warning that the agent reports; undefined if it reports none. */
 export function examineCondition({ problem, warning }: NetworkCondition): CheckResult | undefined {

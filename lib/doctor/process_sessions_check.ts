@@ -1,40 +1,34 @@
 import { readFileSync } from "node:fs";
 import { orElse } from "../base/mod.ts";
 import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
-import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
+import { type CheckResult, fail, ok, warn } from "./check.ts";
 import { controlGroups, type ProcessEntry, processEntry } from "../host/sys/mod.ts";
 
 /** The recommended minimum process limit: enough for a few dozen instances with several threads each. */
 const PROCESSES_MIN = 1024;
 
 /** Whether a process can be started that outlives this one's terminal, as `cell up` and every instance need. */
-export const SESSIONS: Check = {
-  name: "sessions",
-  run: async () => {
-    const child = Bun.spawn([process.execPath, "-e", "await Bun.stdin.text()"], {
-      ...plainBunSpawnOptions(),
-      detached: true,
-      stdin: "pipe",
-      stdout: "ignore",
-      stderr: "ignore",
-    });
-    try {
-      return examineSession(child.pid, processEntry(child.pid));
-    } finally {
-      child.stdin.end();
-      await child.exited;
-    }
-  },
-};
+export async function checkSessions(): Promise<CheckResult> {
+  const child = Bun.spawn([process.execPath, "-e", "await Bun.stdin.text()"], {
+    ...plainBunSpawnOptions(),
+    detached: true,
+    stdin: "pipe",
+    stdout: "ignore",
+    stderr: "ignore",
+  });
+  try {
+    return examineSession(child.pid, processEntry(child.pid));
+  } finally {
+    child.stdin.end();
+    await child.exited;
+  }
+}
 
 /** How many processes this user may have. */
-export const PROCESSES: Check = {
-  name: "processes",
-  run: () => {
-    const unknown = ok("the kernel does not tell; `ulimit -u` does");
-    return orElse(() => examineProcesses(readFileSync("/proc/self/limits", "utf8"), readPidsMax()), unknown);
-  },
-};
+export function checkProcesses(): CheckResult {
+  const unknown = ok("the kernel does not tell; `ulimit -u` does");
+  return orElse(() => examineProcesses(readFileSync("/proc/self/limits", "utf8"), readPidsMax()), unknown);
+}
 
 /** Returns the finding on a detached child's session. `entry` is undefined if the kernel does not show it. */
 export function examineSession(pid: number, entry: Pick<ProcessEntry, "group" | "session"> | undefined): CheckResult {

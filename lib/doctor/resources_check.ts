@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { availableParallelism, totalmem } from "node:os";
+import { availableParallelism } from "node:os";
 import { MIB, orElse } from "../base/mod.ts";
-import { type Check, type CheckResult, ok, warn } from "./check.ts";
-import { headroomIn, type Memory, tightestMemory } from "../host/sys/mod.ts";
+import { type CheckResult, ok, warn } from "./check.ts";
+import { headroomIn, type Memory } from "../host/sys/mod.ts";
 
 /** The minimum free memory: enough for a service and the type checker together. */
 const FREE_BYTES_MIN = 128 * MIB;
@@ -10,21 +10,12 @@ const FREE_BYTES_MIN = 128 * MIB;
 const FILE_DESCRIPTORS_MIN = 1280;
 
 /** How many cores there are; one is enough. */
-export const CORES: Check = {
-  name: "cores",
-  run: () => {
-    const cores = availableParallelism();
-    return ok(cores === 1 ? "1 core: calls never spin" : `${cores} cores`);
-  },
-};
+export function checkCores(): CheckResult {
+  const cores = availableParallelism();
+  return ok(cores === 1 ? "1 core: calls never spin" : `${cores} cores`);
+}
 
-/** Whether a service and the type checker fit into memory: into the machine's, and into what a container or a unit allows. */
-export const MEMORY: Check = {
-  name: "memory",
-  run: () => examineMemory(tightestMemory(), totalmem()),
-};
-
-/** The finding for the memory that a process can have on a machine that has `machineBytes`. */
+/** Whether a service and the type checker fit into the memory that a process can have on a machine with `machineBytes`. */
 export function examineMemory(memory: Memory, machineBytes: number): CheckResult {
   const { bytes, availableBytes, isLimited } = memory;
   const mebibytes = (bytes: number): string => `${Math.floor(bytes / MIB)} MiB`;
@@ -40,13 +31,10 @@ export function examineMemory(memory: Memory, machineBytes: number): CheckResult
 }
 
 /** Checks that the limit on open files allows a server's maximum number of connections. */
-export const FILE_DESCRIPTORS: Check = {
-  name: "file descriptors",
-  run: () => {
-    const unknown = ok("the kernel does not tell; `ulimit -n` does");
-    return orElse(() => examineFileDescriptors(readFileSync("/proc/self/limits", "utf8")), unknown);
-  },
-};
+export function checkFileDescriptors(): CheckResult {
+  const unknown = ok("the kernel does not tell; `ulimit -n` does");
+  return orElse(() => examineFileDescriptors(readFileSync("/proc/self/limits", "utf8")), unknown);
+}
 
 /** The finding for a process with these /proc/PID/limits. */
 export function examineFileDescriptors(limits: string): CheckResult {

@@ -1,15 +1,12 @@
 import { openSync } from "node:fs";
-import { arch, release, type } from "node:os";
+import { arch } from "node:os";
 import { toCellError } from "../base/mod.ts";
 import { effectiveUserId, ownedFile, tryLockExclusive } from "../host/sys/mod.ts";
 import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
-import { type Check, fail, ok, warn } from "./check.ts";
+import { type CheckResult, fail, ok, warn } from "./check.ts";
 
 /** The first kernel with everything that the runtime uses. */
 const LINUX_MIN = [5, 6] as const;
-
-/** Checks this machine's kernel. */
-export const KERNEL: Check = { name: "kernel", run: () => examineKernel(type(), release()) };
 
 /** The finding for a kernel of this name and release. */
 export function examineKernel(name: string, release: string) {
@@ -22,33 +19,27 @@ export function examineKernel(name: string, release: string) {
 }
 
 /** Checks that the C library can be called. Cell needs its file locks to claim service names. */
-export const LIBC: Check = {
-  name: "libc",
-  run: () => {
-    // Test locking on /dev/null. Any file that no other process locks would do.
-    using file = ownedFile(openSync("/dev/null", "r"));
-    try {
-      tryLockExclusive(file.fd);
-      return ok("found, locks work");
-    } catch (error) {
-      return fail(
-        toCellError(error).message,
-        "install the C library that the binary was built for: glibc or, for the musl builds, musl",
-      );
-    }
-  },
-};
+export function checkLibc(): CheckResult {
+  // Test locking on /dev/null. Any file that no other process locks would do.
+  using file = ownedFile(openSync("/dev/null", "r"));
+  try {
+    tryLockExclusive(file.fd);
+    return ok("found, locks work");
+  } catch (error) {
+    return fail(
+      toCellError(error).message,
+      "install the C library that the binary was built for: glibc or, for the musl builds, musl",
+    );
+  }
+}
 
 /** Whether the embedded type checker starts. */
-export const TYPE_CHECKER: Check = {
-  name: "type checker",
-  run: () => {
-    const checker = Bun.spawnSync([process.execPath, "--version"], plainBunSpawnOptions());
-    const version = checker.stdout.toString().trim();
-    if (checker.success && version === Bun.version) return ok(`embedded, bun ${version}`);
-    return fail(
-      `${process.execPath} does not start itself: ${checker.stderr.toString().trim() || `exit ${checker.exitCode}`}`,
-      "put the binary on a disk that is not mounted noexec",
-    );
-  },
-};
+export function checkTypeChecker(): CheckResult {
+  const checker = Bun.spawnSync([process.execPath, "--version"], plainBunSpawnOptions());
+  const version = checker.stdout.toString().trim();
+  if (checker.success && version === Bun.version) return ok(`embedded, bun ${version}`);
+  return fail(
+    `${process.execPath} does not start itself: ${checker.stderr.toString().trim() || `exit ${checker.exitCode}`}`,
+    "put the binary on a disk that is not mounted noexec",
+  );
+}

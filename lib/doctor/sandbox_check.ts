@@ -15,7 +15,7 @@ import {
 } from "../host/sandbox/mod.ts";
 import { isLandlockSwitchedOff, landlockAbi, textIfReadable } from "../host/sys/mod.ts";
 import { roleOf } from "../package/mod.ts";
-import { type Check, type CheckResult, ok, warn } from "./check.ts";
+import { type CheckResult, ok, warn } from "./check.ts";
 
 /** The facts that decide which sandbox a machine has. */
 export interface SandboxFacts {
@@ -48,19 +48,13 @@ const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_
 const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"];
 
 /** The sandbox that deployed services get, and how to get a better one. */
-export const SANDBOX: Check = {
-  name: "sandbox",
-  run: async () => {
-    const finding = examineSandbox(sandboxFacts());
-    const older = await servicesOlderThanSandbox();
-    if (older.length === 0 || process.platform !== "linux") return finding;
-    const found = `${finding.found}; none for ${older.join(", ")}, deployed before Cell had one`;
-    return warn(found, [finding.advice ?? [], SANDBOX_OPT_IN].flat().join("\n"));
-  },
-};
-
-/** The things that this kernel's Landlock can restrict. */
-export const LANDLOCK: Check = { name: "Landlock", run: () => examineLandlock(sandboxFacts()) };
+export async function checkSandbox(): Promise<CheckResult> {
+  const finding = examineSandbox(sandboxFacts());
+  const older = await servicesOlderThanSandbox();
+  if (older.length === 0 || process.platform !== "linux") return finding;
+  const found = `${finding.found}; none for ${older.join(", ")}, deployed before Cell had one`;
+  return warn(found, [finding.advice ?? [], SANDBOX_OPT_IN].flat().join("\n"));
+}
 
 /** Returns the finding on the strongest sandbox that the machine supports. */
 export function examineSandbox(facts: SandboxFacts): CheckResult {
@@ -132,7 +126,8 @@ async function servicesOlderThanSandbox(): Promise<string[]> {
       .map(({ name }) => name), []);
 }
 
-function sandboxFacts(): SandboxFacts {
+/** Reads the facts of this machine, with test runs of bubblewrap. */
+export function sandboxFacts(): SandboxFacts {
   const sysctl = (name: string) => textIfReadable(`/proc/sys/${name.replace(".", "/")}`)?.trim();
   const problem = tryBubblewrap("own") ?? tryBubblewrap("machine");
   return {

@@ -5,7 +5,7 @@ import { localSecret, nameOwners, runDirectory } from "../host/home/mod.ts";
 import type { Link } from "../net/mod.ts";
 import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "../rpc/routing/mod.ts";
 import { dialLocal, listenLocal } from "../shm/mod.ts";
-import { type Check, type CheckResult, fail, ok, warn } from "./check.ts";
+import { type CheckResult, fail, ok, warn } from "./check.ts";
 
 /** The note that the finding adds for each transport that the environment can select. */
 const CHOSEN: { readonly [choice in TransportChoice]: string } = {
@@ -25,37 +25,34 @@ const DIALED_MAX = 32;
  * Checks that local processes can call each other through shared memory. This process connects to itself, then to each
  * running service, which may have other rights or be in another container.
  */
-export const SHARED_MEMORY: Check = {
-  name: "shared memory",
-  run: async () => {
-    let choice: TransportChoice;
-    try {
-      choice = chooseTransport();
-    } catch (error) {
-      return fail(
-        toCellError(error).message,
-        `no client connects: unset ${TRANSPORT_VARIABLE}, or set it to one of these`,
-      );
-    }
-    const path = join(runDirectory(), `.doctor-${process.pid}.shm.sock`);
-    const accepted: Link[] = [];
-    const listener = await listenLocal(path, { secret: localSecret, onLink: (link) => accepted.push(link) });
-    try {
-      const started = performance.now();
-      const link = await dialLocal(path, { secret: localSecret, transport: "shm" });
-      const micros = (performance.now() - started) * 1000;
-      link.destroy();
-      const refusals = await refusalsOfServices();
-      if (refusals.length > 0) return examineRefusal(refusals.join("; "), choice);
-      return ok(`a connection moved within ${micros.toFixed(0)} us${CHOSEN[choice]}`);
-    } catch (error) {
-      return examineRefusal(toCellError(error).message, choice);
-    } finally {
-      for (const link of accepted) link.destroy();
-      await listener.close();
-    }
-  },
-};
+export async function checkSharedMemory(): Promise<CheckResult> {
+  let choice: TransportChoice;
+  try {
+    choice = chooseTransport();
+  } catch (error) {
+    return fail(
+      toCellError(error).message,
+      `no client connects: unset ${TRANSPORT_VARIABLE}, or set it to one of these`,
+    );
+  }
+  const path = join(runDirectory(), `.doctor-${process.pid}.shm.sock`);
+  const accepted: Link[] = [];
+  const listener = await listenLocal(path, { secret: localSecret, onLink: (link) => accepted.push(link) });
+  try {
+    const started = performance.now();
+    const link = await dialLocal(path, { secret: localSecret, transport: "shm" });
+    const micros = (performance.now() - started) * 1000;
+    link.destroy();
+    const refusals = await refusalsOfServices();
+    if (refusals.length > 0) return examineRefusal(refusals.join("; "), choice);
+    return ok(`a connection moved within ${micros.toFixed(0)} us${CHOSEN[choice]}`);
+  } catch (error) {
+    return examineRefusal(toCellError(error).message, choice);
+  } finally {
+    for (const link of accepted) link.destroy();
+    await listener.close();
+  }
+}
 
 /** Returns the finding for a test connection that could not switch to shared memory. `why` is the reason. */
 export function examineRefusal(why: string, choice: TransportChoice): CheckResult {

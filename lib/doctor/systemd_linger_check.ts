@@ -3,7 +3,7 @@ import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
 import { NUCLEUS, ownerOf } from "../host/home/mod.ts";
 import { textIfReadable } from "../host/sys/mod.ts";
-import { type Check, type CheckResult, ok, warn } from "./check.ts";
+import { type CheckResult, ok, warn } from "./check.ts";
 
 /** The names of the agent's systemd unit: the current one, then the one that earlier guides used. */
 const UNITS = ["cell-nucleus.service", "cell.service"];
@@ -22,9 +22,6 @@ export interface UserManager {
   isSystemService: boolean;
 }
 
-/** Whether an agent that systemd runs for this user outlives the logout. */
-export const LINGER: Check = { name: "after logout", run: () => examineLinger(userManager()) };
-
 /** Returns the finding on whether the agent survives a logout. Having no systemd unit is not a fault. */
 export function examineLinger(
   { user, isRoot, hasSystemd, hasUnit, lingers, isSystemService }: UserManager,
@@ -38,7 +35,8 @@ export function examineLinger(
   return hasUnit ? warn(found, advice) : ok(`${found}; ${advice}`);
 }
 
-function userManager(): UserManager {
+/** Reads the state of systemd for this user. */
+export function userManager(): UserManager {
   const { username, uid } = userInfo();
   const agent = ownerOf({ service: NUCLEUS, number: undefined })?.pid;
   const groups = agent === undefined ? "" : textIfReadable(`/proc/${agent}/cgroup`) ?? "";
