@@ -1,20 +1,24 @@
 import type { Style } from "../terminal/color.ts";
 import { formatDuration, formatMicros } from "../options/duration.ts";
 import type { InstanceSample, RouteSample } from "./route_sampler.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, titledTable } from "../terminal/table.ts";
 
-const COLUMNS: readonly Column[] = [
-  { title: "INSTANCE", align: "left" },
-  { title: "VIA", align: "left", leftOut: 5 },
-  { title: "LATENCY", align: "right" },
-  { title: "IN FLIGHT", align: "right", leftOut: 1 },
-  { title: "LOAD", align: "right", leftOut: 6 },
-  { title: "HEALTH", align: "left" },
-  { title: "BREAKER", align: "left" },
-  { title: "WEIGHT", align: "right", leftOut: 3 },
-  { title: "CALLS/S", align: "right", leftOut: 4 },
-  { title: "ERRORS/S", align: "right", leftOut: 2 },
-  { title: "SHARE", align: "right" },
+const COLUMNS: readonly ItemColumn<InstanceSample>[] = [
+  { title: "INSTANCE", align: "left", cell: ({ instance, isOnTrial }) => instance + (isOnTrial ? " (on trial)" : "") },
+  { title: "VIA", align: "left", leftOut: 5, cell: ({ transport }) => transport },
+  {
+    title: "LATENCY",
+    align: "right",
+    cell: (one) => one.latencyMs === null ? NOTHING : formatMicros(one.latencyMs * 1000),
+  },
+  { title: "IN FLIGHT", align: "right", leftOut: 1, cell: ({ inFlight }) => String(inFlight) },
+  { title: "LOAD", align: "right", leftOut: 6, cell: ({ load }) => String(load) },
+  { title: "HEALTH", align: "left", cell: ({ health }, style) => health === "up" ? health : style.red(health) },
+  { title: "BREAKER", align: "left", cell: breakerText },
+  { title: "WEIGHT", align: "right", leftOut: 3, cell: ({ weight }) => String(weight) },
+  { title: "CALLS/S", align: "right", leftOut: 4, cell: ({ callsPerSecond }) => rateText(callsPerSecond) },
+  { title: "ERRORS/S", align: "right", leftOut: 2, cell: ({ errorsPerSecond }) => rateText(errorsPerSecond) },
+  { title: "SHARE", align: "right", cell: ({ share }) => `${(100 * share).toFixed(1)} %` },
 ];
 const NOTHING = "-";
 
@@ -22,7 +26,7 @@ const NOTHING = "-";
 export function routeLines(sample: RouteSample, width: number | undefined, style: Style): string[] {
   const { service, strategy, listed, instances, unreachable, shareOf, counters } = sample;
   const rows = [
-    ...instances.map((instance) => rowOf(instance, style)),
+    ...instances.map((instance) => COLUMNS.map(({ cell }) => cell(instance, style))),
     ...unreachable.map((id) => [id, NOTHING, NOTHING, NOTHING, NOTHING, style.red("no answer")]),
   ];
   const unused = listed - rows.length;
@@ -37,20 +41,8 @@ export function routeLines(sample: RouteSample, width: number | undefined, style
   return [...titledTable(COLUMNS, rows, style, width), style.dim(notes.join("; "))];
 }
 
-function rowOf(sample: InstanceSample, style: Style): string[] {
-  const { instance, transport, latencyMs, inFlight, load, health, weight, share, isOnTrial } = sample;
-  return [
-    instance + (isOnTrial ? " (on trial)" : ""),
-    transport,
-    latencyMs === null ? NOTHING : formatMicros(latencyMs * 1000),
-    String(inFlight),
-    String(load),
-    health === "up" ? health : style.red(health),
-    breakerText(sample, style),
-    String(weight),
-    ...[sample.callsPerSecond, sample.errorsPerSecond].map((rate) => rate?.toLocaleString("en-US") ?? NOTHING),
-    `${(100 * share).toFixed(1)} %`,
-  ];
+function rateText(perSecond: number | null): string {
+  return perSecond?.toLocaleString("en-US") ?? NOTHING;
 }
 
 function breakerText({ breaker, ejectedUntil, ejectedFor }: InstanceSample, style: Style): string {

@@ -12,22 +12,20 @@ import { traceHome, traceSearch } from "./discover_debug_log.ts";
 import { isListed, parseCalledName, parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
 import { locationText } from "../terminal/location_text.ts";
 
-const COLUMNS: readonly Column[] = [
-  { title: "SERVICE", align: "left", leftOut: 1 },
-  { title: "INSTANCE", align: "left" },
-  { title: "NODE", align: "left" },
-  { title: "REGION", align: "left", leftOut: 3 },
-  { title: "SPECIES", align: "left", leftOut: 2 },
-  { title: "HEALTH", align: "left" },
-  { title: "LOAD", align: "right", leftOut: 4 },
+const COLUMNS: readonly ItemColumn<Discovered>[] = [
+  { title: "SERVICE", align: "left", leftOut: 1, cell: ({ service }) => service },
+  { title: "INSTANCE", align: "left", cell: ({ instance }) => instance },
+  { title: "NODE", align: "left", cell: ({ node }) => node },
+  { title: "REGION", align: "left", leftOut: 3, cell: locationText },
+  { title: "SPECIES", align: "left", leftOut: 2, cell: ({ species }) => species },
+  { title: "HEALTH", align: "left", cell: styleHealth },
+  { title: "LOAD", align: "right", leftOut: 4, cell: ({ load }) => formatLoad(load) },
 ];
-const RTT_COLUMN: Column = { title: "RTT", align: "right" };
-const ENDPOINTS_COLUMN: Column = { title: "ENDPOINTS", align: "left" };
 
 /**
  * An instance in the output of `cell discover`. With `--near` it has an estimated round trip, which is null without
@@ -117,10 +115,12 @@ export function discoverLines(
   width: number | undefined,
   style: Style,
 ): string[] {
-  const isNear = found.some(({ estimatedMs }) => estimatedMs !== undefined);
-  const columns = [...COLUMNS, ...(isNear ? [RTT_COLUMN] : []), ...(isWide ? [ENDPOINTS_COLUMN] : [])];
-  const rows = found.map((instance) => row(instance, style));
-  return titledTable(columns, rows, style, isWide ? undefined : width);
+  const columns = [...COLUMNS];
+  if (found.some(({ estimatedMs }) => estimatedMs !== undefined)) {
+    columns.push({ title: "RTT", align: "right", cell: ({ estimatedMs }) => formatRtt(estimatedMs ?? null) });
+  }
+  if (isWide) columns.push({ title: "ENDPOINTS", align: "left", cell: ({ endpoints }) => endpoints.join(" ") });
+  return itemTable(columns, found, style, isWide ? undefined : width);
 }
 
 /** Removes the agent's round-trip estimates from the output. They are meant only for the routing of RPC clients. */
@@ -144,21 +144,6 @@ async function sortedNear(
     estimatedMs: estimate?.rttMs ?? null,
     error: estimate?.error ?? null,
   }));
-}
-
-function row(found: Discovered, style: Style): string[] {
-  const { service, instance, node, species, load, endpoints, estimatedMs } = found;
-  return [
-    service,
-    instance,
-    node,
-    locationText(found),
-    species,
-    styleHealth(found, style),
-    formatLoad(load),
-    ...(estimatedMs === undefined ? [] : [formatRtt(estimatedMs)]),
-    endpoints.join(" "),
-  ];
 }
 
 /**

@@ -13,22 +13,22 @@ import { pollValues } from "./agent_watch_loops.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { warn } from "../terminal/warn.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
 import { lostFilesWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { locationText } from "../terminal/location_text.ts";
 
-const COLUMNS: readonly Column[] = [
-  { title: "NAME", align: "left" },
-  { title: "ID", align: "left", leftOut: 2 },
-  { title: "STATE", align: "left" },
-  { title: "ADDRESS", align: "left", leftOut: 5 },
-  { title: "REGION", align: "left", leftOut: 4 },
-  { title: "VERSION", align: "left", leftOut: 1 },
-  { title: "INSTANCES", align: "right", leftOut: 6 },
-  { title: "SINCE", align: "right", leftOut: 3 },
+const COLUMNS: readonly ItemColumn<Member>[] = [
+  { title: "NAME", align: "left", cell: markedName },
+  { title: "ID", align: "left", leftOut: 2, cell: ({ id }) => shortNodeId(id) },
+  { title: "STATE", align: "left", cell: ({ state }, style) => styleState(state, style) },
+  { title: "ADDRESS", align: "left", leftOut: 5, cell: ({ address }) => address || "-" },
+  { title: "REGION", align: "left", leftOut: 4, cell: locationText },
+  { title: "VERSION", align: "left", leftOut: 1, cell: ({ version }) => version },
+  { title: "INSTANCES", align: "right", leftOut: 6, cell: ({ instances }) => String(instances) },
+  { title: "SINCE", align: "right", leftOut: 3, cell: ({ sinceMs }) => formatDuration(sinceMs) },
 ];
 
 /**
@@ -87,19 +87,17 @@ export function command(program: Program): AnyCommand {
       assertFits(action, node, options);
       if (action === "remove") return await remove(program, node!, options.recovery);
       if (action !== undefined) return await act(action, node!, options);
-      if (!watch) {
-        await using agent = await connectToAgent();
-        const members = await agent.members();
-        if (json) return await printJson(members);
-        await printLines(memberLines(members, stdoutWidth(), stdoutStyle()));
-        const notes = networkNotes(await agent.status());
-        if (notes.length === 0 && members.length === 1) notes.push(aloneAdvice(members[0]!));
-        for (const note of notes) say(note);
-        return;
-      }
       await using agent = await connectToAgent();
-      const values = pollValues(() => agent.members());
-      await watchFrames({ values, lines: memberLines, changeKey, asJson: json === true });
+      if (watch) {
+        const values = pollValues(() => agent.members());
+        return await watchFrames({ values, lines: memberLines, changeKey, asJson: json === true });
+      }
+      const members = await agent.members();
+      if (json) return await printJson(members);
+      await printLines(memberLines(members, stdoutWidth(), stdoutStyle()));
+      const notes = networkNotes(await agent.status());
+      if (notes.length === 0 && members.length === 1) notes.push(aloneAdvice(members[0]!));
+      for (const note of notes) say(note);
     });
 }
 
@@ -167,23 +165,12 @@ async function remove(program: Program, node: string, recovery: string | undefin
 
 /** Formats the output of `cell members`. */
 export function memberLines(members: readonly Member[], width: number | undefined, style: Style): string[] {
-  const rows = members.map((member) => row(member, style));
-  return titledTable(COLUMNS, rows, style, width);
+  return itemTable(COLUMNS, members, style, width);
 }
 
-function row(member: Member, style: Style): string[] {
-  const { name, id, state, address, version, instances, sinceMs, isSelf, isAuthority } = member;
+function markedName({ name, isSelf, isAuthority }: Member, style: Style): string {
   const shown = isSelf ? `${style.bold(name)} *` : name;
-  return [
-    isAuthority ? `${shown} +` : shown,
-    shortNodeId(id),
-    styleState(state, style),
-    address === "" ? "-" : address,
-    locationText(member),
-    version,
-    String(instances),
-    formatDuration(sinceMs),
-  ];
+  return isAuthority ? `${shown} +` : shown;
 }
 
 /** Returns a key for detecting changes of the members. It ignores elapsed time. */

@@ -8,7 +8,7 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { formatError, formatRtt } from "./rtt_format.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 
 /** The output of `cell rtt --json` for two nodes. */
@@ -22,11 +22,11 @@ export interface RoundTrip {
   measuredMs: number | null;
 }
 
-const COLUMNS: readonly Column[] = [
-  { title: "FROM", align: "left", leftOut: 1 },
-  { title: "TO", align: "left" },
-  { title: "ESTIMATED", align: "right" },
-  { title: "ERROR", align: "right", leftOut: 2 },
+const COLUMNS: readonly ItemColumn<RoundTrip>[] = [
+  { title: "FROM", align: "left", leftOut: 1, cell: ({ from }) => from },
+  { title: "TO", align: "left", cell: ({ to }) => to },
+  { title: "ESTIMATED", align: "right", cell: ({ estimatedMs }) => formatRtt(estimatedMs) },
+  { title: "ERROR", align: "right", leftOut: 2, cell: ({ error }) => formatError(error) },
 ];
 
 /** `cell rtt` */
@@ -76,16 +76,11 @@ async function printAll(coordinates: CoordinateSnapshot, asJson: boolean): Promi
 }
 
 function printTable(trips: readonly RoundTrip[]): Promise<void> {
-  const isMeasured = trips.some(({ measuredMs }) => measuredMs !== null);
-  const columns: readonly Column[] = isMeasured ? [...COLUMNS, { title: "MEASURED", align: "right" }] : COLUMNS;
-  const rows = trips.map(({ from, to, estimatedMs, error, measuredMs }) => [
-    from,
-    to,
-    formatRtt(estimatedMs),
-    formatError(error),
-    ...(measuredMs === null ? [] : [formatRtt(measuredMs)]),
-  ]);
-  return printLines(titledTable(columns, rows, stdoutStyle(), stdoutWidth()));
+  const columns = [...COLUMNS];
+  if (trips.some(({ measuredMs }) => measuredMs !== null)) {
+    columns.push({ title: "MEASURED", align: "right", cell: ({ measuredMs }) => formatRtt(measuredMs) });
+  }
+  return printLines(itemTable(columns, trips, stdoutStyle(), stdoutWidth()));
 }
 
 function countersLine({ samples, rejected }: Coordinates): string {

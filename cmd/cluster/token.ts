@@ -10,7 +10,7 @@ import { ensureAgent } from "../node/start_agent.ts";
 import { warn } from "../terminal/warn.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../terminal/table.ts";
 import { isTerminal, STDOUT } from "../terminal/tty.ts";
 import { given } from "../options/given_options.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";
@@ -18,13 +18,21 @@ import { reportGaps } from "../command/incomplete_answer.ts";
 const ACTIONS = ["create", "ls", "revoke"] as const;
 const USES_MAX = 10_000;
 
-const COLUMNS: readonly Column[] = [
-  { title: "ID", align: "left" },
-  { title: "USES LEFT", align: "right" },
-  { title: "EXPIRES IN", align: "right" },
+const COLUMNS: readonly ItemColumn<OpenToken>[] = [
+  { title: "ID", align: "left", cell: ({ id }) => id },
+  { title: "USES LEFT", align: "right", cell: ({ usesLeft }) => String(usesLeft) },
+  {
+    title: "EXPIRES IN",
+    align: "right",
+    cell: ({ expiresAt }) => formatDuration(Math.max(0, +expiresAt - Date.now())),
+  },
 ];
 
-const AUTHORITY_COLUMN: Column = { title: "HOLDER", align: "left" };
+const HOLDER_COLUMN: ItemColumn<OpenToken> = {
+  title: "HOLDER",
+  align: "left",
+  cell: (one) => one.holder ?? "this node",
+};
 
 interface TokenOptions {
   ttl?: number | undefined;
@@ -124,12 +132,7 @@ async function list(json: true | undefined): Promise<void> {
   if (json) return await printJson(tokens);
   if (tokens.length === 0) return say("no token can be used; `cell token create` makes one");
   const isAllHere = tokens.every(({ holder }) => holder === undefined);
-  const rows = tokens.map((token) => [...row(token, Date.now()), ...isAllHere ? [] : [token.holder ?? "this node"]]);
-  await printLines(titledTable(isAllHere ? COLUMNS : [...COLUMNS, AUTHORITY_COLUMN], rows, stdoutStyle()));
-}
-
-function row({ id, usesLeft, expiresAt }: OpenToken, nowMs: number): string[] {
-  return [id, String(usesLeft), formatDuration(Math.max(0, expiresAt.getTime() - nowMs))];
+  await printLines(itemTable(isAllHere ? COLUMNS : [...COLUMNS, HOLDER_COLUMN], tokens, stdoutStyle()));
 }
 
 /** Throws UsageError for an option or an id that does not apply to the subcommand. */

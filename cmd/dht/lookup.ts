@@ -44,9 +44,7 @@ export function lookupCommand(program: Program): AnyCommand {
       });
       if (json) return trace ? undefined : await printJson(closest);
       if (closest.length === 0) return say("no other node has answered; `cell dht join HOST:PORT` enters a network");
-      const rows = closest.map((
-        step,
-      ) => [step.node, step.address, `${step.shared_bits}`, step.has_value ? "yes" : "no"]);
+      const rows = closest.map((one) => [one.node, one.address, `${one.shared_bits}`, one.has_value ? "yes" : "no"]);
       await printLines([...trace ? [""] : [], ...table(COLUMNS, rows)]);
     });
 }

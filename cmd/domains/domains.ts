@@ -5,7 +5,7 @@ import { formatDuration } from "../options/duration.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { readCertificateFiles } from "./certificate_files.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "./public_nodes.ts";
@@ -13,10 +13,7 @@ import { parseHost } from "./parse_host.ts";
 import { asksForJson } from "../command/json_option.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";
 
-const COLUMNS: readonly Column[] = ["HOST", "SERVICE", "CERTIFICATE", "RENEWAL", "LAST ERROR"].map((title) => ({
-  title,
-  align: "left",
-}));
+const COLUMNS = leftColumns(["HOST", "SERVICE", "CERTIFICATE", "RENEWAL", "LAST ERROR"]);
 const LOAD_MS_MAX = 10 * SECOND;
 const RENEW_MS_MAX = 2 * MINUTE;
 

@@ -17,17 +17,14 @@ import { isListed, parseObservedName, parseServiceName } from "../options/servic
 import { say } from "../terminal/stderr.ts";
 import { stdinLines } from "../terminal/stdin_lines.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 
 const ACTIONS = ["create", "add", "ls", "revoke"] as const;
 const RATE_MAX = 1_000_000;
 const TTL_MS_MAX = 100 * 365 * 24 * 3600 * SECOND;
 
 const COLUMNS: readonly Column[] = [
-  { title: "ID", align: "left" },
-  { title: "NAME", align: "left" },
-  { title: "CALLS", align: "left" },
-  { title: "OBSERVES", align: "left" },
+  ...leftColumns(["ID", "NAME", "CALLS", "OBSERVES"]),
   { title: "RATE", align: "right" },
   { title: "EXPIRES IN", align: "right" },
 ];

@@ -2,33 +2,35 @@ import { MIB } from "../../lib/base/mod.ts";
 import type { RecentProcess, ServiceProcess } from "../../lib/service/inspect/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { formatDuration, formatMicros } from "../options/duration.ts";
-import { SANDBOX_COLUMNS, sandboxCells, type WithSandbox } from "./sandbox_columns.ts";
+import { SANDBOX_COLUMNS, type WithSandbox } from "./sandbox_columns.ts";
 import { styleState } from "../terminal/state_color.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../terminal/table.ts";
 
 /** In a narrow terminal, the columns that another column or `--json` duplicates are dropped first. */
-const COLUMNS: readonly Column[] = [
-  { title: "SERVICE", align: "left", leftOut: 2 },
-  { title: "INSTANCE", align: "left" },
-  { title: "PID", align: "right", leftOut: 6 },
-  { title: "STATE", align: "left" },
-  { title: "SPECIES", align: "left", leftOut: 1 },
-  { title: "UP", align: "right", leftOut: 5 },
-  { title: "RESTARTS", align: "right", leftOut: 4 },
-  { title: "NOW", align: "right", leftOut: 9 },
-  { title: "CALLS/S", align: "right", leftOut: 10 },
-  { title: "P50", align: "right", leftOut: 3 },
-  { title: "P99", align: "right", leftOut: 7 },
-  { title: "MEMORY", align: "right", leftOut: 8 },
-  { title: "CPU", align: "right", leftOut: 11 },
+const COLUMNS: readonly ItemColumn<ServiceProcess>[] = [
+  { title: "SERVICE", align: "left", leftOut: 2, cell: ({ service }) => service },
+  { title: "INSTANCE", align: "left", cell: ({ instance }) => instance },
+  { title: "PID", align: "right", leftOut: 6, cell: ({ pid }) => or(pid, String) },
+  { title: "STATE", align: "left", cell: ({ state }, style) => styleState(state, style) },
+  { title: "SPECIES", align: "left", leftOut: 1, cell: ({ species }) => species ?? UNKNOWN },
+  { title: "UP", align: "right", leftOut: 5, cell: ({ uptimeMs }) => or(uptimeMs, formatDuration) },
+  { title: "RESTARTS", align: "right", leftOut: 4, cell: ({ restarts }) => String(restarts) },
+  { title: "NOW", align: "right", leftOut: 9, cell: ({ inFlight }) => or(inFlight, String) },
+  { title: "CALLS/S", align: "right", leftOut: 10, cell: ({ callsPerSecond }) => or(callsPerSecond, formatRate) },
+  { title: "P50", align: "right", leftOut: 3, cell: ({ p50Micros }) => or(p50Micros, formatWholeMicros) },
+  { title: "P99", align: "right", leftOut: 7, cell: ({ p99Micros }) => or(p99Micros, formatWholeMicros) },
+  { title: "MEMORY", align: "right", leftOut: 8, cell: ({ memoryBytes }) => or(memoryBytes, formatMemory) },
+  { title: "CPU", align: "right", leftOut: 11, cell: ({ cpuShare }) => or(cpuShare, formatShare) },
 ];
-const ERRORS_COLUMN: Column = { title: "ERRORS", align: "right", leftOut: 10.5 };
 const UNKNOWN = "-";
 /** Minimum widths that fit typical values, so that columns do not jump when the figures change every second. */
 const STEADY_WIDTHS: { [title: string]: number } = { STATE: 8, UP: 9, "CALLS/S": 7, P50: 7, P99: 7, MEMORY: 9, CPU: 5 };
 const ERRORS_AT = COLUMNS.findIndex(({ title }) => title === "P50");
-const STEADY_COLUMNS = COLUMNS.toSpliced(ERRORS_AT, 0, { title: "ERR/S", align: "right", leftOut: 7.5 })
-  .map((column) => ({ ...column, widthMin: STEADY_WIDTHS[column.title] ?? 0 }));
+const STEADY_COLUMNS: readonly ItemColumn<RecentProcess>[] = [
+  ...COLUMNS.slice(0, ERRORS_AT),
+  { title: "ERR/S", align: "right", leftOut: 7.5, cell: (process) => or(process.errorsPerSecond ?? null, formatRate) },
+  ...COLUMNS.slice(ERRORS_AT),
+];
 
 /**
  * Formats processes as a table. `width` is the terminal's width; if it is undefined, no column is dropped. `isSteady`
@@ -40,19 +42,10 @@ export function processTable(
   style: Style,
   isSteady = false,
 ): string[] {
-  if (!isSteady) {
-    return tableWithErrors(
-      processes,
-      COLUMNS,
-      processes.map((process) => row(process, style)),
-      style,
-      width,
-    );
-  }
-  const rows = processes.map((process) =>
-    row(process, style).toSpliced(ERRORS_AT, 0, or(process.errorsPerSecond ?? null, formatRate))
-  );
-  return tableOf(processes, STEADY_COLUMNS, rows, style, width);
+  const columns = isSteady
+    ? STEADY_COLUMNS.map((column) => ({ ...column, widthMin: STEADY_WIDTHS[column.title] ?? 0 }))
+    : [...COLUMNS, ...errorColumns(processes)];
+  return tableOf(columns, processes, style, width);
 }
 
 /** Like `processTable`, for several nodes, with columns for the node and the release. */
@@ -61,9 +54,13 @@ export function clusterTable(
   width: number | undefined,
   style: Style,
 ): string[] {
-  const columns: Column[] = [{ title: "NODE", align: "left" }, ...COLUMNS, { title: "RELEASE", align: "right" }];
-  const rows = processes.map((process) => [process.node, ...row(process, style), or(process.release, String)]);
-  return tableWithErrors(processes, columns, rows, style, width);
+  const columns: ItemColumn<typeof processes[number]>[] = [
+    { title: "NODE", align: "left", cell: ({ node }) => node },
+    ...COLUMNS,
+    { title: "RELEASE", align: "right", cell: ({ release }) => or(release, String) },
+    ...errorColumns(processes),
+  ];
+  return tableOf(columns, processes, style, width);
 }
 
 /** Formats bytes as MiB with one decimal place. */
@@ -84,48 +81,21 @@ export function formatShare(share: number): string {
   return percent >= 0.05 && percent < 9.95 ? `${percent.toFixed(1)}%` : `${Math.round(percent)}%`;
 }
 
-/** Adds a column with the number of failed calls, if a process has any. */
-function tableWithErrors(
-  processes: readonly (ServiceProcess & WithSandbox)[],
-  columns: readonly Column[],
-  rows: readonly (readonly string[])[],
-  style: Style,
-  width: number | undefined,
-): string[] {
-  if (!processes.some(({ errors }) => errors)) return tableOf(processes, columns, rows, style, width);
-  const counted = processes.map(({ errors }, index) => [...rows[index]!, or(errors, String)]);
-  return tableOf(processes, [...columns, ERRORS_COLUMN], counted, style, width);
+/** The column with the number of failed calls, if a process has any. */
+function errorColumns(processes: readonly ServiceProcess[]): ItemColumn<ServiceProcess>[] {
+  if (!processes.some(({ errors }) => errors)) return [];
+  return [{ title: "ERRORS", align: "right", leftOut: 10.5, cell: ({ errors }) => or(errors, String) }];
 }
 
 /** Formats the table. If the processes include their sandboxes, adds the sandbox columns and drops no column. */
-function tableOf(
-  processes: readonly WithSandbox[],
-  columns: readonly Column[],
-  rows: readonly (readonly string[])[],
+function tableOf<Process extends WithSandbox>(
+  columns: readonly ItemColumn<NoInfer<Process>>[],
+  processes: readonly Process[],
   style: Style,
   width: number | undefined,
 ): string[] {
-  if (processes.every(({ sandbox }) => sandbox === undefined)) return titledTable(columns, rows, style, width);
-  const wide = processes.map((process, index) => [...rows[index]!, ...sandboxCells(process)]);
-  return titledTable([...columns, ...SANDBOX_COLUMNS], wide, style);
-}
-
-function row(process: ServiceProcess, style: Style): string[] {
-  return [
-    process.service,
-    process.instance,
-    or(process.pid, String),
-    styleState(process.state, style),
-    process.species ?? UNKNOWN,
-    or(process.uptimeMs, formatDuration),
-    String(process.restarts),
-    or(process.inFlight, String),
-    or(process.callsPerSecond, formatRate),
-    or(process.p50Micros, formatWholeMicros),
-    or(process.p99Micros, formatWholeMicros),
-    or(process.memoryBytes, formatMemory),
-    or(process.cpuShare, formatShare),
-  ];
+  if (processes.every(({ sandbox }) => sandbox === undefined)) return itemTable(columns, processes, style, width);
+  return itemTable([...columns, ...SANDBOX_COLUMNS], processes, style);
 }
 
 /** Formats a latency. Services count whole microseconds, so 0 is shown as "<1 us". */

@@ -1,6 +1,6 @@
 import type { InstanceLimit, InstanceSandbox } from "../../lib/service/agent_api/mod.ts";
 import { counted, MIB } from "../../lib/base/mod.ts";
-import { leftColumns } from "../terminal/table.ts";
+import type { ItemColumn } from "../terminal/table.ts";
 
 /**
  * A process in `cell ps --wide`. `sandbox` is null for a built-in role, for a service under `cell run`, and for an
@@ -13,7 +13,12 @@ export interface WithSandbox {
 }
 
 /** The columns that `--wide` adds. */
-export const SANDBOX_COLUMNS = leftColumns(["SANDBOX", "FILES", "NETWORK", "LIMITS"]);
+export const SANDBOX_COLUMNS: readonly ItemColumn<WithSandbox>[] = [
+  { title: "SANDBOX", align: "left", cell: ({ pid, sandbox }) => sandbox?.level ?? (pid === null ? "-" : "none") },
+  { title: "FILES", align: "left", cell: ({ pid, sandbox }) => sandbox?.view ?? (pid === null ? "-" : "machine") },
+  { title: "NETWORK", align: "left", cell: ({ pid, sandbox }) => sandbox?.network ?? (pid === null ? "-" : "all") },
+  { title: "LIMITS", align: "left", cell: ({ sandbox }) => sandbox ? limitsText(sandbox) : "-" },
+];
 
 const ENFORCERS: { readonly [keeper in InstanceLimit["keeper"]]: string } = {
   cgroup: "cgroup",
@@ -31,9 +36,7 @@ export function withSandboxes<T extends { readonly instance: string }>(
   return processes.map((process) => ({ ...process, sandbox: byInstance.get(process.instance) ?? null }));
 }
 
-/** Returns a process's table cells for `SANDBOX_COLUMNS`. */
-export function sandboxCells({ pid, sandbox }: WithSandbox): string[] {
-  if (!sandbox) return pid === null ? ["-", "-", "-", "-"] : ["none", "machine", "all", "-"];
+function limitsText(sandbox: InstanceSandbox): string {
   const limit = (found: InstanceLimit | null, format: (value: number) => string): string[] =>
     found === null ? [] : [`${format(found.value)} (${ENFORCERS[found.keeper]})`];
   const limits = [
@@ -41,7 +44,7 @@ export function sandboxCells({ pid, sandbox }: WithSandbox): string[] {
     ...limit(sandbox.cpuShare, (share) => `${Number((share * 100).toFixed(1))}% CPU`),
     ...limit(sandbox.processes, (count) => counted(count, "process", "processes")),
   ];
-  return [sandbox.level, sandbox.view, sandbox.network, limits.join(", ") || "-"];
+  return limits.join(", ") || "-";
 }
 
 /** Returns a line for each missing sandbox protection, with the affected instances. */

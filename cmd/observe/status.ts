@@ -10,7 +10,7 @@ import { fleetLines, onlyDataOn } from "./fleet_status_lines.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { isListed } from "../options/service_name.ts";
 import { askBackup, backupLines } from "./cluster_backup_lines.ts";
@@ -18,16 +18,16 @@ import { reportGaps } from "../command/incomplete_answer.ts";
 import { type ShownNodeStatus, shownNodeStatus, type ShownStatus } from "../../lib/service/inspect/mod.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 
-const COLUMNS: readonly Column[] = [
-  { title: "SERVICE", align: "left" },
-  { title: "STATE", align: "left" },
-  { title: "UP", align: "right" },
-  { title: "WANTED", align: "right" },
-  { title: "MIN", align: "right", leftOut: 3 },
-  { title: "MAX", align: "right", leftOut: 2 },
-  { title: "IDLE AFTER", align: "right", leftOut: 1 },
-  { title: "RELEASE", align: "right", leftOut: 5 },
-  { title: "SPECIES", align: "left", leftOut: 4 },
+const COLUMNS: readonly ItemColumn<ShownStatus>[] = [
+  { title: "SERVICE", align: "left", cell: ({ name }) => name },
+  { title: "STATE", align: "left", cell: ({ state }, style) => styleState(state, style) },
+  { title: "UP", align: "right", cell: ({ up }) => String(up) },
+  { title: "WANTED", align: "right", cell: ({ replicas }) => String(replicas) },
+  { title: "MIN", align: "right", leftOut: 3, cell: ({ minReplicas }) => String(minReplicas) },
+  { title: "MAX", align: "right", leftOut: 2, cell: ({ maxReplicas }) => String(maxReplicas ?? "-") },
+  { title: "IDLE AFTER", align: "right", leftOut: 1, cell: ({ idleMs }) => formatDuration(idleMs) },
+  { title: "RELEASE", align: "right", leftOut: 5, cell: releasesText },
+  { title: "SPECIES", align: "left", leftOut: 4, cell: speciesText },
 ];
 
 /** `cell status` */
@@ -99,7 +99,6 @@ export function statusLines(
     ...networkNotes(status).map((note) => `${style.yellow("network")}: ${note}`),
   ];
   if (services.length === 0) return about;
-  const rows = services.map((service) => row(service, style));
   const reasons = services.flatMap(({ name, state, reason }) =>
     reason === null ? [] : [`${style.bold(name)} is ${state}: ${reason}`]
   );
@@ -107,21 +106,15 @@ export function statusLines(
   if (atRisk.length > 0) {
     reasons.push(`${nameList(atRisk)} would not survive the loss of this node: the data has no copy`);
   }
-  return [...about, "", ...titledTable(COLUMNS, rows, style, width), ...(reasons.length === 0 ? [] : ["", ...reasons])];
+  const table = itemTable(COLUMNS, services, style, width);
+  return [...about, "", ...table, ...(reasons.length === 0 ? [] : ["", ...reasons])];
 }
 
-function row(service: ShownStatus, style: Style): string[] {
-  const { name, state, up, replicas, minReplicas, maxReplicas, idleMs, releases } = service;
+function releasesText({ releases }: ShownStatus): string {
+  return releases.map(({ number, role }) => (role === "candidate" ? `(${number})` : String(number))).join(" ");
+}
+
+function speciesText({ releases }: ShownStatus): string {
   const active = releases.filter(({ role }) => role === "active");
-  return [
-    name,
-    styleState(state, style),
-    String(up),
-    String(replicas),
-    String(minReplicas),
-    maxReplicas === null ? "-" : String(maxReplicas),
-    formatDuration(idleMs),
-    releases.map(({ number, role }) => (role === "candidate" ? `(${number})` : String(number))).join(" "),
-    (active.length === 0 ? releases : active).map(({ species }) => species).join(" "),
-  ];
+  return (active.length === 0 ? releases : active).map(({ species }) => species).join(" ");
 }

@@ -12,7 +12,7 @@ import { askForAdvice } from "../terminal/advice_query.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
+import { leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { assertTakesSecrets, changeSecrets } from "./change_secrets.ts";
 import { importCommand } from "./import_secrets.ts";
@@ -20,7 +20,7 @@ import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
 import { assertNoMissingPassword, readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 
-const COLUMNS = leftColumns(["NAME", "SET", "BY", "READERS", "NOTE"]);
+const COLUMNS = leftColumns(["SERVICE", "NAME", "SET", "BY", "READERS", "NOTE"]);
 /**
  * The maximum number of node names in the READERS column of `cell secret ls`. Beyond that, the column shows a count.
  */
@@ -143,9 +143,8 @@ function lsCommand(): AnyCommand {
       }
       if (json) return await printJson(secrets);
       if (secrets.length === 0) return say(`no secrets; cell secret set ${service ?? "SERVICE"} NAME sets one`);
-      const columns: readonly Column[] = [{ title: "SERVICE", align: "left" }, ...COLUMNS];
       await printLines(
-        titledTable(columns, secrets.map((secret) => [secret.service, ...rowOf(secret)]), stdoutStyle()),
+        titledTable(COLUMNS, secrets.map((secret) => [secret.service, ...rowOf(secret)]), stdoutStyle()),
       );
     });
 }

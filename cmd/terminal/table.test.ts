@@ -1,6 +1,8 @@
 import { expect, test } from "bun:test";
 import { styleFor } from "./color.ts";
-import { table, tableWithin } from "./table.ts";
+import { table, titledTable } from "./table.ts";
+
+const PLAIN = styleFor(false, {});
 
 test("columns are as wide as their widest cell and lean to their side", () => {
   const lines = table(
@@ -33,15 +35,15 @@ test("what there is no room for is left out, the least important first", () => {
     { title: "CCC", align: "left", leftOut: 1 },
   ] as const;
   const rows = [["a", "b", "c"]];
-  expect(tableWithin(10, columns, rows)).toEqual(["A  BB  CCC", "a  b   c"]);
-  expect(tableWithin(9, columns, rows)).toEqual(["A  BB", "a  b"]);
-  expect(tableWithin(4, columns, rows)).toEqual(["A", "a"]);
-  expect(tableWithin(0, columns, rows)).toEqual(["A", "a"]);
+  expect(titledTable(columns, rows, PLAIN, 10)).toEqual(["A  BB  CCC", "a  b   c"]);
+  expect(titledTable(columns, rows, PLAIN, 9)).toEqual(["A  BB", "a  b"]);
+  expect(titledTable(columns, rows, PLAIN, 4)).toEqual(["A", "a"]);
+  expect(titledTable(columns, rows, PLAIN, 0)).toEqual(["A", "a"]);
 });
 
 test("a cell stays on its line and is as wide as its control characters are shown", () => {
   const columns = [{ title: "N", align: "left" }, { title: "X", align: "left" }] as const;
   const rows = [["a\nb\x1b[2J", "1"]];
   expect(table(columns, rows)).toEqual([`N${" ".repeat(18)}X`, "a\\u000ab\\u001b[2J  1"]);
-  expect(tableWithin(20, columns, rows)).toHaveLength(2);
+  expect(titledTable(columns, rows, PLAIN, 20)).toHaveLength(2);
 });

@@ -11,6 +11,11 @@ export interface Column {
   leftOut?: number;
 }
 
+/** A column of a table that has a row for each item. */
+export interface ItemColumn<Item> extends Column {
+  cell: (item: Item, style: Style) => string;
+}
+
 const GAP = "  ";
 
 /** Left-aligned columns that are never left out. */
@@ -27,11 +32,12 @@ export function table(columns: readonly Column[], rows: readonly (readonly strin
   );
 }
 
-/** Like `table`, but drops the least important columns if the table is wider than `widthMax`. */
-export function tableWithin(
-  widthMax: number,
+/** Like `table`, with dim titles. Drops the least important columns if the table is wider than `widthMax`. */
+export function titledTable(
   columns: readonly Column[],
   rows: readonly (readonly string[])[],
+  style: Style,
+  widthMax = Infinity,
 ): string[] {
   const widths = widthsOf(columns, rows.map((cells) => cells.map(onOneLine)));
   const kept = new Set(columns.keys());
@@ -42,21 +48,19 @@ export function tableWithin(
     if (next === undefined) break;
     kept.delete(next);
   }
-  return table(
-    columns.filter((_, index) => kept.has(index)),
-    rows.map((row) => row.filter((_, index) => kept.has(index))),
-  );
+  const isKept = (_: unknown, index: number): boolean => kept.has(index);
+  const [titles = "", ...lines] = table(columns.filter(isKept), rows.map((row) => row.filter(isKept)));
+  return [style.dim(titles), ...lines];
 }
 
-/** Like `tableWithin`, with dim titles. Without `widthMax`, no column is dropped. */
-export function titledTable(
-  columns: readonly Column[],
-  rows: readonly (readonly string[])[],
+/** Like `titledTable`, with a row for each item. */
+export function itemTable<Item>(
+  columns: readonly ItemColumn<NoInfer<Item>>[],
+  items: readonly Item[],
   style: Style,
-  widthMax = Infinity,
+  widthMax?: number,
 ): string[] {
-  const [titles = "", ...lines] = tableWithin(widthMax, columns, rows);
-  return [style.dim(titles), ...lines];
+  return titledTable(columns, items.map((item) => columns.map(({ cell }) => cell(item, style))), style, widthMax);
 }
 
 function widthsOf(columns: readonly Column[], rows: readonly (readonly string[])[]): number[] {

@@ -1,19 +1,19 @@
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
-import { stdoutStyle, type Style } from "../../terminal/color.ts";
+import { stdoutStyle } from "../../terminal/color.ts";
 import { withStore } from "../kv/open_store.ts";
 import { printJson, printLines } from "../../terminal/stdout.ts";
-import { type Column, titledTable } from "../../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../../terminal/table.ts";
 import { stdoutWidth } from "../../terminal/tty.ts";
 import { membersWithNodes } from "./resolve_member.ts";
 
-const COLUMNS: readonly Column[] = [
-  { title: "MEMBER", align: "left" },
-  { title: "ROLE", align: "left" },
-  { title: "STATE", align: "left" },
-  { title: "NODE", align: "left" },
-  { title: "INSTANCE", align: "left", leftOut: 2 },
-  { title: "LOG", align: "right", leftOut: 1 },
+const COLUMNS: readonly ItemColumn<MemberStatus>[] = [
+  { title: "MEMBER", align: "left", cell: ({ member }) => member },
+  { title: "ROLE", align: "left", cell: ({ role }, style) => role === "leader" ? style.bold(role) : role },
+  { title: "STATE", align: "left", cell: (one, { green, red }) => one.is_reachable ? green("answers") : red("silent") },
+  { title: "NODE", align: "left", cell: ({ node }) => node ?? "-" },
+  { title: "INSTANCE", align: "left", leftOut: 2, cell: ({ instance }) => instance ?? "-" },
+  { title: "LOG", align: "right", leftOut: 1, cell: ({ log_index }) => String(log_index ?? "-") },
 ];
 
 /** `cell consensus members` */
@@ -32,19 +32,7 @@ export function membersCommand(program: Program): AnyCommand {
       await withStore(program, async (store) => {
         const members = await membersWithNodes(store);
         if (json) return await printJson(members);
-        const style = stdoutStyle();
-        await printLines(titledTable(COLUMNS, members.map((member) => row(member, style)), style, stdoutWidth()));
+        await printLines(itemTable(COLUMNS, members, stdoutStyle(), stdoutWidth()));
       });
     });
-}
-
-function row({ member, role, is_reachable, node, instance, log_index }: MemberStatus, style: Style): string[] {
-  return [
-    member,
-    role === "leader" ? style.bold(role) : role,
-    is_reachable ? style.green("answers") : style.red("silent"),
-    node ?? "-",
-    instance ?? "-",
-    log_index === undefined ? "-" : String(log_index),
-  ];
 }
