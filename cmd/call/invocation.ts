@@ -1,4 +1,4 @@
-import { CellError, GrowableBuffer, orThrow } from "../../lib/base/mod.ts";
+import { CellError, GrowableBuffer, orThrow, succeeds } from "../../lib/base/mod.ts";
 import { argumentsFromJson, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { compileCodec, type Method, type Schema } from "../../lib/schema/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../lib/rpc/routing/mod.ts";
@@ -92,13 +92,9 @@ export class Invocation {
       return item;
     };
     const isItem = (value: unknown): boolean => {
-      try {
-        read(value, "");
-        return true;
-      } catch {
-        scratch.reset();
-        return false;
-      }
+      const fits = succeeds(() => read(value, ""));
+      scratch.reset();
+      return fits;
     };
     for await (const { line, value } of stdinJson()) {
       const place = placeOf(line);

@@ -306,10 +306,7 @@ const NODE: readonly Row[] = [
     usage: "worker",
     summary: "run an agent that has no other role",
     remote: FOREGROUND,
-    load: async () => {
-      const { workerCommand } = await import("../node/nucleus.ts");
-      return { command: workerCommand };
-    },
+    load: async () => ({ command: (await import("../node/nucleus.ts")).workerCommand }),
   },
   {
     usage: "doctor",

@@ -4,15 +4,10 @@ import { isAbsent } from "../../lib/service/agent_client/mod.ts";
 const REFRESH_MS = 1 * SECOND;
 
 /** Yields the result of `ask` every second. Keeps polling while the agent restarts. */
-export async function* pollValues<T>(ask: () => Promise<T>): AsyncGenerator<T, void, void> {
-  for (;;) {
-    try {
-      yield await ask();
-    } catch (error) {
-      if (!isPassing(error)) throw error;
-    }
-    await Bun.sleep(REFRESH_MS);
-  }
+export function pollValues<T>(ask: () => Promise<T>): AsyncGenerator<T, void, void> {
+  return watchValues(async function* () {
+    for (;; await Bun.sleep(REFRESH_MS)) yield await ask();
+  });
 }
 
 /** Yields the values of `watch`, and reopens the stream if it breaks. */

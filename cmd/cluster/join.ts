@@ -15,7 +15,7 @@ import { joinWarnings } from "../../lib/deploy/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stderrStyle } from "../terminal/color.ts";
-import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
+import { REGION, ZONE } from "../options/region_zone_options.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";
@@ -33,12 +33,6 @@ const SILENCE_MS = 10 * SECOND;
 const POLL_MS = 50 * MS;
 /** The limit for stdin, which is larger than the longest token. */
 const STDIN_BYTES_MAX = 16 * KIB;
-
-interface Joined {
-  readonly before: ClusterStatus;
-  readonly status: ClusterStatus;
-  readonly members: readonly Member[];
-}
 
 /** `cell join` */
 export function command(): AnyCommand {
@@ -60,7 +54,7 @@ export function command(): AnyCommand {
     .option("--json", "print { cluster, nodeId, node, ... }")
     .action(async (words, { json, ...location }) => {
       const joinArguments = words.length === 0 ? undefined : await read(words);
-      await ensureAgent(locationOf(location));
+      await ensureAgent(location);
       await using agent = await connectToAgent({ timeoutMs: JOIN_MS_MAX });
       const { before, status, members } = await join(agent, joinArguments);
       await leaveOlderNodes(agent, members);
@@ -90,7 +84,7 @@ async function read(words: readonly string[]): Promise<JoinArguments> {
 }
 
 /** Joins the cluster, and returns this node's status before and after the join. */
-async function join(agent: AgentClient, joinArguments: JoinArguments | undefined): Promise<Joined> {
+async function join(agent: AgentClient, joinArguments: JoinArguments | undefined) {
   using line = new ProgressLine();
   line.update(planOf(joinArguments));
   const before = await agent.cluster();

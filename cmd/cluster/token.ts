@@ -21,18 +21,8 @@ const USES_MAX = 10_000;
 const COLUMNS: readonly ItemColumn<OpenToken>[] = [
   { title: "ID", align: "left", cell: ({ id }) => id },
   { title: "USES LEFT", align: "right", cell: ({ usesLeft }) => String(usesLeft) },
-  {
-    title: "EXPIRES IN",
-    align: "right",
-    cell: ({ expiresAt }) => formatDuration(Math.max(0, +expiresAt - Date.now())),
-  },
+  { title: "EXPIRES IN", align: "right", cell: timeLeftText },
 ];
-
-const HOLDER_COLUMN: ItemColumn<OpenToken> = {
-  title: "HOLDER",
-  align: "left",
-  cell: (one) => one.holder ?? "this node",
-};
 
 interface TokenOptions {
   ttl?: number | undefined;
@@ -131,8 +121,15 @@ async function list(json: true | undefined): Promise<void> {
   reportGaps(absent.map(({ name }) => `the tokens of node ${name} may be missing: it does not answer`));
   if (json) return await printJson(tokens);
   if (tokens.length === 0) return say("no token can be used; `cell token create` makes one");
-  const isAllHere = tokens.every(({ holder }) => holder === undefined);
-  await printLines(itemTable(isAllHere ? COLUMNS : [...COLUMNS, HOLDER_COLUMN], tokens, stdoutStyle()));
+  const columns = [...COLUMNS];
+  if (tokens.some(({ holder }) => holder !== undefined)) {
+    columns.push({ title: "HOLDER", align: "left", cell: ({ holder }) => holder ?? "this node" });
+  }
+  await printLines(itemTable(columns, tokens, stdoutStyle()));
+}
+
+function timeLeftText({ expiresAt }: OpenToken): string {
+  return formatDuration(Math.max(0, expiresAt.getTime() - Date.now()));
 }
 
 /** Throws UsageError for an option or an id that does not apply to the subcommand. */

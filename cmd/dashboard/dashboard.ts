@@ -1,4 +1,3 @@
-import { TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { formatDuration } from "../options/duration.ts";
 import { remoteSession } from "../remote/current_session.ts";
@@ -6,6 +5,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type DashboardAccess, dashboardUrl, grantDashboard, LINK_MS } from "./dashboard_access.ts";
 import { openTunnel, serverDashboard } from "./dashboard_tunnel.ts";
+import { untilSignal } from "../process/signal_relay.ts";
 
 /** `cell dashboard` */
 export function command(): AnyCommand {
@@ -25,9 +25,7 @@ export function command(): AnyCommand {
       // Root reaches the node of `cell setup` through a session too, but on the same machine.
       if ((session.hostOption ?? session.hostVariable) === undefined) return await show(access, json);
       const port = await openTunnel(session.client);
-      const ended = new Promise((resolve) => process.once("SIGINT", resolve).once("SIGTERM", resolve));
-      // The tunnel's listener does not keep the process alive.
-      using _ = setInterval(() => {}, TIMER_MS_MAX);
+      const ended = untilSignal();
       await show({ ...access, host: "127.0.0.1", port }, json);
       say("Ctrl-C closes the tunnel.");
       await ended;

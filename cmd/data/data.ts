@@ -86,14 +86,8 @@ function copiesWithoutOwner(
 }
 
 function fileLines({ files, fileCount, bytes, unprotected }: OwnedDataStatus): string[] {
-  const rows = files.slice(0, SHOWN_FILES_MAX)
-    .map((
-      file,
-    ) => [
-      file.path,
-      formatSize(file.bytes),
-      unprotected.some(({ path }) => path === file.path) ? "not protected" : "",
-    ]);
+  const noteOn = (path: string): string => unprotected.some((file) => file.path === path) ? "not protected" : "";
+  const rows = files.slice(0, SHOWN_FILES_MAX).map(({ path, bytes }) => [path, formatSize(bytes), noteOn(path)]);
   const total = rows.length === 1 ? [] : [[`${counted(fileCount, "file")} in all`, formatSize(bytes)]];
   return titledTable(FILE_COLUMNS, [...rows, ...total], stdoutStyle());
 }

@@ -1,5 +1,4 @@
 import { realpathSync, statSync } from "node:fs";
-import { constants } from "node:os";
 import { CellError, counted, didYouMean, HOUR, orElse, UsageError } from "../../lib/base/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
@@ -21,6 +20,7 @@ import type { DevService } from "./dev_service.ts";
 import { DevWatcher } from "./dev_watcher.ts";
 import type { DevSettings } from "./dev_worker.ts";
 import { logDeadLetters } from "./dead_letter_log.ts";
+import { signalExitCode } from "../process/signal_relay.ts";
 
 /** The default port. It avoids 8080, which a real gateway on this machine needs. */
 const PORT_DEFAULT = 4000;
@@ -122,7 +122,7 @@ function firstSignal(): Promise<void> {
   let isEnding = false;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
-      if (isEnding) process.exit(128 + constants.signals[signal]);
+      if (isEnding) process.exit(signalExitCode(signal));
       isEnding = true;
       resolve();
     });

@@ -9,11 +9,10 @@ import {
   toCellError,
 } from "../../lib/base/mod.ts";
 import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, NODES_AT_ONCE_MAX } from "../../lib/service/agent_client/mod.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 
 const ANSWER_MS_MAX = 15 * SECOND;
-const NODES_AT_ONCE = 16;
 const POLL_MS = 200 * MS;
 
 /** The advice to show if the cluster has no public node. */
@@ -53,7 +52,7 @@ export class PublicNodes implements AsyncDisposable {
       }. If one of them is public, check it. `;
     }
     const asked = members.filter(({ id, isSelf }) => isSelf || gateways.some(({ nodeId }) => nodeId === id));
-    await mapConcurrent(asked, NODES_AT_ONCE, async ({ id, name, isSelf }) => {
+    await mapConcurrent(asked, NODES_AT_ONCE_MAX, async ({ id, name, isSelf }) => {
       try {
         const agent = isSelf ? own : await found.#connect(id);
         const status = await agent.publicNode();

@@ -6,12 +6,10 @@ import { parseDeployedName } from "../options/service_name.ts";
 import { SignalRelay } from "../process/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
 import { programOutput } from "../terminal/stdout.ts";
-import { isTerminal, STDERR, STDOUT } from "../terminal/tty.ts";
+import { isTerminal, STDERR, STDIN, STDOUT } from "../terminal/tty.ts";
 import { warn } from "../terminal/warn.ts";
 import { connectToServiceNode } from "./service_node.ts";
 import { assertOwnJson } from "../command/json_option.ts";
-
-const STDIN = 0;
 
 /** `cell exec` */
 export function command(): AnyCommand {

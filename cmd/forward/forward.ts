@@ -1,12 +1,13 @@
-import { CellError, COMMAND_SERVICE, errorCode, PORT_MAX, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { CellError, COMMAND_SERVICE, errorCode, PORT_MAX } from "../../lib/base/mod.ts";
 import { connectService, openService } from "../../lib/service/mod.ts";
 import { assertSpeaksTcp, ownUser, Tunnel } from "../../lib/service/tcp/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { parseCalledName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { untilSignal } from "../process/signal_relay.ts";
 
 /** `cell forward` */
 export function command(): AnyCommand {
@@ -20,7 +21,7 @@ export function command(): AnyCommand {
       "until Ctrl-C. The service's [cell.access] has to admit commands.",
   })
     .argument("<service>", "the service's name", parseCalledName)
-    .argument("[port]", "the local port (default: a free one)", (text) => parseCount(text, 0, PORT_MAX))
+    .argument("[port]", "the local port (default: a free one)", countWithin(0, PORT_MAX))
     .action(async (service, port = 0) => {
       await assertReachable(service);
       const tunnel = new Tunnel({ open: () => openService(service), admit: ownUser(), warn: (line) => warn([line]) });
@@ -43,10 +44,4 @@ async function assertReachable(service: string): Promise<void> {
   if (!(await client.hello()).isRefused) return;
   const remedy = `If that is wrong, add "${COMMAND_SERVICE}" to [cell.access] allow in its cell.toml`;
   throw new CellError("PERMISSION_DENIED", `the access list of ${service} does not admit this command. ${remedy}`);
-}
-
-async function untilSignal(): Promise<void> {
-  // The tunnel's listener does not keep the process alive.
-  using _ = setInterval(() => {}, TIMER_MS_MAX);
-  await new Promise((resolve) => process.once("SIGINT", resolve).once("SIGTERM", resolve));
 }

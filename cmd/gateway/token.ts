@@ -11,7 +11,7 @@ import {
 import { currentStage, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
-import { parseCount } from "../options/parse_count.ts";
+import { countWithin } from "../options/parse_count.ts";
 import { durationWithin, formatDuration } from "../options/duration.ts";
 import { isListed, parseObservedName, parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
@@ -52,11 +52,7 @@ export function tokenCommand(): AnyCommand {
     .argument("[id]", "the token to revoke")
     .option("-s, --service <name>", "may call this service; repeatable; '*' for all", addServices)
     .option("--observe", "may read dashboard, logs, metrics and catalog")
-    .option(
-      "--rate <count>",
-      `requests a second (default: ${TOKEN_RATE_DEFAULT})`,
-      (text) => parseCount(text, 1, RATE_MAX),
-    )
+    .option("--rate <count>", `requests a second (default: ${TOKEN_RATE_DEFAULT})`, countWithin(1, RATE_MAX))
     .option("--ttl <duration>", "how long it works (default: until revoked)", durationWithin(SECOND, TTL_MS_MAX))
     .option("--name <text>", "a note for `ls`")
     .option("--json", "print { token, id, ... }, or an array of { id, ... }")

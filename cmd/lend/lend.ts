@@ -1,5 +1,5 @@
 import { parsePercentage, parseSizeBytes, publicKeyIn, UsageError } from "../../lib/base/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { withAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
@@ -37,7 +37,7 @@ export function command(): AnyCommand {
         { memoryBytes: memory, cpuShare: cpu, diskBytes: disk };
       if (hasLimits && !limits) throw new UsageError(`expected all three limits, as in: ${EXAMPLE}`);
       const authority = author === undefined ? undefined : await authorityCalled(author);
-      const lendings = await ask(async (agent) => {
+      const lendings = await withAgent(async (agent) => {
         if (limits) {
           const { hasDht } = await import("../../lib/registry/mod.ts");
           if (!await hasDht()) warn(["no DHT runs here, so nobody finds this machine yet: cell deploy dht --lan"]);
@@ -53,11 +53,6 @@ export function command(): AnyCommand {
       if (lendings.length === 0) return say(`nothing is lent${author ? ` to ${author}` : ""}. To begin: ${EXAMPLE}`);
       await printLendings(lendings);
     });
-}
-
-async function ask<T>(work: (agent: AgentClient) => Promise<T>): Promise<T> {
-  await using agent = await connectToAgent();
-  return await work(agent);
 }
 
 /** A key need not be trusted, so that lending can be ended after the trust. */

@@ -1,10 +1,9 @@
 import { initHome, keysDirectory } from "../../lib/host/home/mod.ts";
 import { runningAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
-import { locationOf, REGION, sayUnread, ZONE } from "../options/region_zone_options.ts";
+import { REGION, sayUnread, ZONE } from "../options/region_zone_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
-import { given } from "../options/given_options.ts";
 
 /** `cell init` */
 export function command(): AnyCommand {
@@ -24,8 +23,8 @@ export function command(): AnyCommand {
     .option("--region <region>", REGION)
     .option("--zone <zone>", ZONE)
     .option("--json", "print { home, id, isNew, nodeId, cluster, region, ... }")
-    .action(async ({ nodeId: name, json, ...location }) => {
-      const result = initHome({ ...given({ nodeId: name }), ...locationOf(location) });
+    .action(async ({ json, ...options }) => {
+      const result = initHome(options);
       if (result.isMoved) sayUnread(result, await runningAgent() !== undefined);
       const { initIdentity, shortId } = await import("../../lib/net/identity/mod.ts");
       const { node } = await initIdentity(keysDirectory(), result.id, Date.now());

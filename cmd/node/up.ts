@@ -5,7 +5,7 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { warnOfNetwork, withNetwork } from "../observe/network_status_notes.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
-import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
+import { REGION, ZONE } from "../options/region_zone_options.ts";
 import { startAgent } from "./start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
@@ -26,7 +26,7 @@ export function command(): AnyCommand {
     .option("--zone <zone>", ZONE)
     .option("--json", "print the agent's status")
     .action(async ({ json, ...location }) => {
-      const { status, isNew } = await startAgent(locationOf(location));
+      const { status, isNew } = await startAgent(location);
       await report(await withNetwork(status), isNew, json);
     });
 }

@@ -1,6 +1,6 @@
 import { CellError, counted, UsageError } from "../../lib/base/mod.ts";
 import type { NotifyStatus, NotifyTarget, NotifyUrl } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { withAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
@@ -34,7 +34,7 @@ export function command(): AnyCommand {
   }
   return notify.action(async () => {
     if (notify.args.length > 0) throw new UsageError("expected one of the actions add, ls, rm and test");
-    await showStatus(await ask((agent) => agent.notifyStatus()), notify);
+    await showStatus(await withAgent((agent) => agent.notifyStatus()), notify);
   });
 }
 
@@ -59,7 +59,7 @@ function addCommand(): AnyCommand {
       const [unread, second] = urls.filter((one) => one.url === "-");
       if (second !== undefined) throw new UsageError("only one URL can be read from stdin");
       if (unread !== undefined) unread.url = await readUnseen("URL");
-      await showStatus(await ask((agent) => agent.addNotify(urls)), add);
+      await showStatus(await withAgent((agent) => agent.addNotify(urls)), add);
       if (!wantsJson(add)) say("Try it: cell notify test");
     });
 }
@@ -69,7 +69,7 @@ function listCommand(): AnyCommand {
     description: "List the URLs by id and domain, with the error of the last request, and name the node that sends.",
     examples: [["cell notify ls", "a line for each URL"]],
   }).option("--json", STATUS_JSON)
-    .action(async (_, list) => await showStatus(await ask((agent) => agent.notifyStatus()), list));
+    .action(async (_, list) => await showStatus(await withAgent((agent) => agent.notifyStatus()), list));
 }
 
 function removeCommand(): AnyCommand {
@@ -77,7 +77,7 @@ function removeCommand(): AnyCommand {
     description: "Remove a URL from all nodes.",
     examples: [["cell notify rm 3f9c01ab", "lists the URLs that remain"]],
   }).argument("<id>", "as cell notify ls shows it").option("--json", STATUS_JSON)
-    .action(async (id, _, remove) => await showStatus(await ask((agent) => agent.removeNotify(id)), remove));
+    .action(async (id, _, remove) => await showStatus(await withAgent((agent) => agent.removeNotify(id)), remove));
 }
 
 function testCommand(): AnyCommand {
@@ -85,17 +85,12 @@ function testCommand(): AnyCommand {
     description: "Send a test message to each URL from this node, and call each heartbeat. Fails if a request fails.",
     examples: [["cell notify test", "a line for each URL"]],
   }).option("--json", "print [{ id, kind, domain, error }]").action(async (_, test) => {
-    const targets = await ask((agent) => agent.testNotify());
+    const targets = await withAgent((agent) => agent.testNotify());
     if (targets.length === 0) throw new CellError("FAILED_PRECONDITION", NO_URL);
     await (wantsJson(test) ? printJson(targets) : printTargets(targets, "RESULT", "ok"));
     const failed = targets.filter(({ error }) => error !== null).length;
     if (failed > 0) throw new CellError("UNAVAILABLE", `${failed} of ${counted(targets.length, "request")} failed`);
   });
-}
-
-async function ask<Answer>(call: (agent: AgentClient) => Promise<Answer>): Promise<Answer> {
-  await using agent = await connectToAgent();
-  return await call(agent);
 }
 
 async function showStatus(status: NotifyStatus, action: { optsWithGlobals(): object }): Promise<void> {

@@ -35,11 +35,6 @@ export interface ClusterProcesses {
   failed: string[];
 }
 
-interface NodeProcesses {
-  processes: ServiceProcess[];
-  services: ShownStatus[];
-}
-
 /**
  * Lists the processes of every reachable node. With `near`, they are sorted by distance from that node. `isWide` adds
  * their sandboxes. Throws UNAVAILABLE without a local agent, and NOT_FOUND for an unknown node.
@@ -48,21 +43,15 @@ export async function clusterProcesses(near?: string, isWide = false): Promise<C
   await using agent = await connectToAgent();
   const [members, catalog] = await Promise.all([agent.members(), agent.discover()]);
   const sorted = near === undefined ? undefined : await sorterNear(agent, near);
-  const answers = await askNodes<NodeProcesses>(
-    answeringMembers(members),
-    async (remote, { isSelf, id }) => {
-      const [{ services }, processes] = await Promise.all([
-        remote.status().then((status) => shownNodeStatus(status, () => keptAtOnce(agent))),
-        isSelf
-          ? takeSnapshot().then((snapshot) => snapshot.processes)
-          : remote.instances().then((all) => remoteProcesses(all, catalog.filter(({ nodeId }) => nodeId === id))),
-      ]);
-      return {
-        processes: withSandboxes(processes, isWide ? await remote.sandboxes() : undefined),
-        services,
-      };
-    },
-  );
+  const answers = await askNodes(answeringMembers(members), async (remote, { isSelf, id }) => {
+    const [{ services }, processes] = await Promise.all([
+      remote.status().then((status) => shownNodeStatus(status, () => keptAtOnce(agent))),
+      isSelf
+        ? takeSnapshot().then((snapshot) => snapshot.processes)
+        : remote.instances().then((all) => remoteProcesses(all, catalog.filter(({ nodeId }) => nodeId === id))),
+    ]);
+    return { processes: withSandboxes(processes, isWide ? await remote.sandboxes() : undefined), services };
+  });
   const answered = answers.flatMap(({ member, value }) => (value === undefined ? [] : [{ member, ...value }]));
   const placed = answered.flatMap(({ member: { name, id }, processes }) =>
     processes.map((process) => ({ node: name, nodeId: id, ...process }))

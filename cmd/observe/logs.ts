@@ -67,33 +67,24 @@ export function command(): AnyCommand {
       const node = named ?? on;
       const { since, until } = parseTimeRange(times);
       if (follow && until !== undefined) throw new UsageError("give either --until or --follow");
-      const wanted = {
-        last: lines ?? ((since ?? request) === undefined ? LINES_DEFAULT : LINES_MAX),
-        ...given({ sinceMs: since?.getTime(), untilMs: until?.getTime(), instance }),
-      };
-      const { sinceMs, ...rest } = wanted;
-      const query = {
-        service,
-        ...rest,
-        follow: follow === true,
-        ...sinceMs !== undefined && { since: new Date(sinceMs) },
-      };
+      const last = lines ?? ((since ?? request) === undefined ? LINES_DEFAULT : LINES_MAX);
+      const bounds = given({ untilMs: until?.getTime(), instance });
+      const query = { service, last, ...bounds, follow: follow === true, ...since && { since } };
+      const nodesOf = (name: string) => node === undefined ? nodesFor(name) : namedNode(node);
       if (isAppOperand(service)) {
         assertAppOptions(command, ["all", "follow", "lines", "since", "until", "on", "json"]);
         const only = await (await import("../options/app_services.ts")).servicesOfApp(service);
-        const nodes = await (node === undefined ? nodesFor(ALL_SERVICES) : namedNode(node));
-        return await printMerged({ ...query, service: ALL_SERVICES }, nodes, { all, json }, only);
+        return await printMerged({ ...query, service: ALL_SERVICES }, await nodesOf(ALL_SERVICES), { all, json }, only);
       }
       if (request !== undefined) {
-        const nodes = await (node === undefined ? nodesFor(ALL_SERVICES) : namedNode(node));
-        return await printMerged({ ...query, request }, nodes, { all: true, json });
+        return await printMerged({ ...query, request }, await nodesOf(ALL_SERVICES), { all: true, json });
       }
       if (access) {
         if (instance !== undefined) throw new UsageError("--instance: an access log belongs to the whole service");
         const { printAccessLog } = await import("./access_log.ts");
         return await printAccessLog(query, node, json === true);
       }
-      const found = node === undefined ? await nodesFor(all ? ALL_SERVICES : service) : await namedNode(node);
+      const found = await nodesOf(all ? ALL_SERVICES : service);
       if (found.isCluster || service === ALL_SERVICES) return await printMerged(query, found, { all, json });
       const style = stdoutStyle();
       const format = (line: LogLine): string =>
@@ -102,6 +93,7 @@ export function command(): AnyCommand {
       if (!loggedServices().includes(service)) return await nothingLogged(service);
       sayWhatIsLeftOut(found, query);
       if (instance !== undefined && !follow) assertInstanceLogged(service, instance);
+      const wanted = { last, ...bounds, ...since && { sinceMs: since.getTime() } };
       const output = new StreamOutput();
       if (!follow) await output.writeData(readLogs(service, wanted).map(format).join(""));
       else {

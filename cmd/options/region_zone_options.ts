@@ -2,7 +2,6 @@ import { type InitResult, nodeFile } from "../../lib/host/home/mod.ts";
 import { ambiguousAmounts, unreadTomlFiles } from "../../lib/host/toml/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { given } from "./given_options.ts";
 
 /** The help texts of `--region` and `--zone`, for commands that may create a node. */
 export const REGION = 'where this node is (default: "default")';
@@ -12,11 +11,6 @@ export const ZONE = 'a part of the region that fails as one (default: "default")
 export interface NodeLocation {
   region?: string;
   zone?: string;
-}
-
-/** Returns the location from a command's options, without the parts that were not given. */
-export function locationOf({ region, zone }: { region?: string | undefined; zone?: string | undefined }): NodeLocation {
-  return given({ region, zone });
 }
 
 /**

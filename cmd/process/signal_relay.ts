@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import { TIMER_MS_MAX } from "../../lib/base/mod.ts";
 
 /** The signals to relay. Other signals end this process or concern its terminal. */
 const SIGNALS = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2"] as const;
@@ -35,4 +36,10 @@ export function exitOnUnhandledSignals(): void {
 
 function exitUnlessHandled(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) === 1) process.exit(signalExitCode(signal));
+}
+
+/** Keeps the process alive until SIGINT or SIGTERM, which a tunnel's listener does not. */
+export async function untilSignal(): Promise<void> {
+  using _ = setInterval(() => {}, TIMER_MS_MAX);
+  await new Promise((resolve) => process.once("SIGINT", resolve).once("SIGTERM", resolve));
 }

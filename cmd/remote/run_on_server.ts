@@ -3,10 +3,9 @@ import { errorCode } from "../../lib/base/mod.ts";
 import type { RpcClient } from "../../lib/rpc/mod.ts";
 import { signalExitCode, SignalRelay } from "../process/signal_relay.ts";
 import { notePrinted } from "../terminal/printed_text.ts";
-import { STDERR, STDOUT } from "../terminal/tty.ts";
+import { STDERR, STDIN, STDOUT } from "../terminal/tty.ts";
 import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "./protocol.ts";
 
-const STDIN = 0;
 /** The commands that take times, and get this machine's zone. `cell up` would pass it on to all services. */
 const COMMANDS_WITH_TIMES: readonly string[] = ["logs", "history"];
 /** The commands whose stdout is the user's own data, and has no advice. */

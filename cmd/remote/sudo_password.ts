@@ -4,7 +4,7 @@
  */
 import { isatty } from "node:tty";
 import { CellError, withReason } from "../../lib/base/mod.ts";
-import { STDERR } from "../terminal/tty.ts";
+import { STDERR, STDIN } from "../terminal/tty.ts";
 
 /**
  * In the command of an `Ssh`, this sets the prompt of `SUDO` to a random text. If a key forces another command, only the
@@ -19,7 +19,6 @@ export const SUDO = 'sudo -S -p "$cell_prompt"';
  */
 export const SUDO_END = "cell-sudo-end";
 
-const STDIN = 0;
 /** Reads a line without echo from the terminal at descriptor `$1`. `readUnseen` would take stdin from the command. */
 const ASK = `exec <&$1; modes=$(stty -g); trap 'stty "$modes"; echo >&2' EXIT; trap 'exit 1' HUP INT QUIT TERM
 stty -echo; printf %s "$0" >&2; IFS= read -r line && printf %s "$line"`;

@@ -1,4 +1,3 @@
-import { constants } from "node:os";
 import { UsageError } from "../../lib/base/mod.ts";
 import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
 import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
@@ -18,6 +17,7 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { announce, endWith } from "./banner_and_exit.ts";
 import { localProgram } from "./local_program.ts";
+import { signalExitCode } from "../process/signal_relay.ts";
 
 /** Runs `[cell] build` of a folder, and finds what the folder serves. */
 export async function builtSource(folder: string, name: string | undefined): Promise<ServiceSource> {
@@ -54,7 +54,7 @@ export async function serveFolder(
   const { drainTimeoutMs } = releaseSettings(config);
   const serving = { allow: program.allowOf(name), isPublic, routing, drainTimeoutMs, shedsLoad: true, isTraced: true };
   // A signal's default action would skip the exit handler that gives a starting program its `stop_signal`.
-  const exit = (signal: NodeJS.Signals): never => process.exit(128 + constants.signals[signal]);
+  const exit = (signal: NodeJS.Signals): never => process.exit(signalExitCode(signal));
   process.on("SIGINT", exit).on("SIGTERM", exit);
   const { service, port } = await serveProgram(schema, claim, log, serving, options);
   process.off("SIGINT", exit).off("SIGTERM", exit);

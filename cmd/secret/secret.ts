@@ -143,9 +143,7 @@ function lsCommand(): AnyCommand {
       }
       if (json) return await printJson(secrets);
       if (secrets.length === 0) return say(`no secrets; cell secret set ${service ?? "SERVICE"} NAME sets one`);
-      await printLines(
-        titledTable(COLUMNS, secrets.map((secret) => [secret.service, ...rowOf(secret)]), stdoutStyle()),
-      );
+      await printLines(titledTable(COLUMNS, secrets.map(rowOf), stdoutStyle()));
     });
 }
 
@@ -154,8 +152,9 @@ async function allServices(agent: AgentClient): Promise<string[]> {
   return [...new Set([...fleet.services, ...status.services].map(({ name }) => name))].filter(isListed).sort();
 }
 
-function rowOf({ name, setAt, setBy, readers, exposedTo }: SecretStatus): string[] {
+function rowOf({ service, name, setAt, setBy, readers, exposedTo }: SecretStatus & { service: string }): string[] {
   return [
+    service,
     name,
     `${formatDuration(Math.max(0, Date.now() - setAt.getTime()))} ago`,
     setBy,

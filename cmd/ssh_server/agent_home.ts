@@ -4,9 +4,8 @@ import { CellError, orElse } from "../../lib/base/mod.ts";
 import { existingRunDirectory, home, NUCLEUS, ownerOf, systemHomes } from "../../lib/host/home/mod.ts";
 import { effectiveUserId, execute } from "../../lib/host/sys/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
+import { AGENT_HOME } from "../remote/setup_layout.ts";
 
-/** The agent's home under the systemd unit that `cell setup` installs; see docs/operating/setup.md. */
-const UNIT_HOME = "/var/lib/cell";
 const WRITABLE_BY_OTHERS = 0o022;
 const STICKY = 0o1000;
 
@@ -31,7 +30,7 @@ export function enterAgentHome(args: readonly string[]): void {
 function findHome(): string {
   if (process.env["CELL_HOME"] || ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return home();
   const running = systemHomes().flatMap((path) => orElse(() => [realpathSync(path)], [])).filter(isMadeByRoot);
-  if (running.length <= 1) return running[0] ?? (existsSync(UNIT_HOME) ? UNIT_HOME : home());
+  if (running.length <= 1) return running[0] ?? (existsSync(AGENT_HOME) ? AGENT_HOME : home());
   throw new CellError(
     "FAILED_PRECONDITION",
     `agents run in ${running.join(" and ")}. Choose one with CELL_HOME on that machine: see \`cell help guide remote\``,

@@ -8,13 +8,13 @@ const LEAVE = "\x1b[?25h\x1b[?1049l";
 const SIZE_DEFAULT = { width: 80, height: 24 };
 
 /**
- * The terminal's alternate screen, with a hidden cursor and raw keyboard input. `close` restores the terminal, and so
- * does any exit of the process except by SIGKILL.
+ * The terminal's alternate screen, with a hidden cursor and raw keyboard input. Disposing of it restores the terminal,
+ * and so does any exit of the process except by SIGKILL.
  */
 export class Screen implements Disposable {
   #shown: readonly string[] = [];
   #isOpen = true;
-  readonly #close = (): void => this.close();
+  readonly #close = (): void => this[Symbol.dispose]();
 
   constructor(onKeys: (text: string) => void) {
     process.on("exit", this.#close);
@@ -51,7 +51,7 @@ export class Screen implements Disposable {
   }
 
   /** Restores the terminal. */
-  close(): void {
+  [Symbol.dispose](): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     process.off("exit", this.#close);
@@ -60,10 +60,6 @@ export class Screen implements Disposable {
       process.stdin.setRawMode(false);
       process.stdin.pause();
     }
-  }
-
-  [Symbol.dispose](): void {
-    this.close();
   }
 
   /** Writes to the terminal and ignores errors. A closed terminal is detected by its signal. */

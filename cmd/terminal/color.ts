@@ -2,14 +2,7 @@ import { isTerminal, STDERR, STDOUT } from "./tty.ts";
 import { styleMark } from "./escape_controls.ts";
 
 /** Functions that style text. They return it unchanged if colours are off. */
-export interface Style {
-  bold(text: string): string;
-  dim(text: string): string;
-  red(text: string): string;
-  green(text: string): string;
-  yellow(text: string): string;
-  cyan(text: string): string;
-}
+export type Style = Record<"bold" | "dim" | "red" | "green" | "yellow" | "cyan", (text: string) => string>;
 
 /** Returns the style functions for stdout. */
 export function stdoutStyle(): Style {

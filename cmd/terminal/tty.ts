@@ -2,6 +2,7 @@ import { fstatSync } from "node:fs";
 import { orElse } from "../../lib/base/mod.ts";
 
 /** File descriptors of the standard streams. */
+export const STDIN = 0;
 export const STDOUT = 1;
 export const STDERR = 2;
 

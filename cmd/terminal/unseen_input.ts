@@ -1,4 +1,4 @@
-import { CellError, decodeText, KIB, UsageError } from "../../lib/base/mod.ts";
+import { CellError, decodeText, KIB, orThrow, UsageError } from "../../lib/base/mod.ts";
 import { readStdin } from "./read_bounded.ts";
 import { prompt, say } from "./stderr.ts";
 
@@ -22,15 +22,8 @@ export async function readUnseen(label: string): Promise<string> {
  * them.
  */
 export function valueIn(bytes: Uint8Array): string {
-  let text: string;
-  try {
-    text = decodeText(bytes, "the value");
-  } catch {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      "the value is not text in UTF-8 or UTF-16. Encode it first, such as with base64",
-    );
-  }
+  const notText = "the value is not text in UTF-8 or UTF-16. Encode it first, such as with base64";
+  const text = orThrow(() => decodeText(bytes, "the value"), () => new CellError("INVALID_ARGUMENT", notText));
   const line = text.replace(/[\r\n]\s*$/, "");
   return line.includes("\n") ? text : line;
 }

@@ -2,7 +2,7 @@ import { CellError, SECOND } from "../../lib/base/mod.ts";
 import { findService } from "../../lib/deploy/rollout/mod.ts";
 import { askReports } from "../../lib/deploy/verification/mod.ts";
 import type { KeptService } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, ifAgentRuns } from "../../lib/service/agent_client/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import type { Condition } from "./condition.ts";
 import { assertNotUndone } from "./undone_deploy.ts";
@@ -25,7 +25,7 @@ export function upCondition(service: string): Condition {
   return {
     text: `${service} is up`,
     async obstacle() {
-      const readiness = await readinessOf(service);
+      const readiness = await ifAgentRuns((agent) => readinessOf(agent, service));
       if (readiness?.obstacle !== undefined) return readiness.obstacle;
       if (!readiness?.isAsleep) await expectAnswer(service);
       return undefined;
@@ -34,18 +34,12 @@ export function upCondition(service: string): Condition {
 }
 
 /** Undefined for a service that this node does not supervise: it is under `cell run`, on another node, or unknown. */
-async function readinessOf(service: string): Promise<Readiness | undefined> {
-  try {
-    await using agent = await connectToAgent();
-    const kept = await findService(agent, service);
-    if (kept === null) return undefined;
-    const readiness = await withCrashes(keptReadiness(kept), agent, kept);
-    if (readiness.obstacle === undefined) await assertNotUndone(agent, kept);
-    return readiness;
-  } catch (error) {
-    if (isAbsent(error)) return undefined;
-    throw error;
-  }
+async function readinessOf(agent: AgentClient, service: string): Promise<Readiness | undefined> {
+  const kept = await findService(agent, service);
+  if (kept === null) return undefined;
+  const readiness = await withCrashes(keptReadiness(kept), agent, kept);
+  if (readiness.obstacle === undefined) await assertNotUndone(agent, kept);
+  return readiness;
 }
 
 /** A process that ends soon after each start looks ready between its crashes. */

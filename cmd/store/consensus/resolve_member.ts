@@ -1,5 +1,5 @@
 import { type Member, shortNodeId } from "../../../lib/service/agent_api/mod.ts";
-import { connectToAgent, isAbsent } from "../../../lib/service/agent_client/mod.ts";
+import { ifAgentRuns } from "../../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../../lib/base/mod.ts";
 import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
 
@@ -33,11 +33,5 @@ export function isOnNode(member: string, { id }: Pick<Member, "id">): boolean {
 
 /** Returns all nodes that the agent knows, or none if no agent runs. */
 export async function knownNodes(): Promise<Member[]> {
-  try {
-    await using agent = await connectToAgent();
-    return await agent.members();
-  } catch (error) {
-    if (isAbsent(error)) return [];
-    throw error;
-  }
+  return await ifAgentRuns((agent) => agent.members()) ?? [];
 }

@@ -1,6 +1,6 @@
 import { figuresOf, RECENT_MS_MAX, type Work } from "../../service/inspect/mod.ts";
 import { isProxyMethod, PROXY_METHODS } from "../../service/proxy_protocol/mod.ts";
-import { judged } from "./cluster_finding.ts";
+import { judged, placeOf } from "./cluster_finding.ts";
 import type { ClusterFinding } from "./overview_types.ts";
 import { durationText, microsText, percentText } from "./page/number_format.ts";
 
@@ -132,11 +132,4 @@ function failureText(method: string, code: string): string {
 
 function workOf(instances: readonly InstanceWork[]): Work[] {
   return instances.flatMap(({ work }) => work);
-}
-
-function placeOf(instances: readonly InstanceWork[]): Pick<ClusterFinding, "nodes" | "instances"> {
-  return {
-    nodes: [...new Set(instances.map(({ node }) => node))],
-    instances: instances.map(({ node, instance }) => `${node} ${instance}`),
-  };
 }

@@ -5,3 +5,11 @@ import type { ClusterFinding } from "./overview_types.ts";
 export function judged(code: FindingCode, headline: string, fields: Partial<ClusterFinding>): ClusterFinding {
   return { code, severity: ruleOf({ code }).severity, headline, text: "", nodes: [], instances: [], ...fields };
 }
+
+/** The fields of a finding that say which instances it is about. */
+export function placeOf(instances: readonly { node: string; instance: string }[]): Partial<ClusterFinding> {
+  return {
+    nodes: [...new Set(instances.map(({ node }) => node))],
+    instances: instances.map(({ node, instance }) => `${node} ${instance}`),
+  };
+}

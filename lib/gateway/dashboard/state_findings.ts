@@ -2,7 +2,7 @@ import type { Finding, KeptService } from "../../service/agent_api/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
 import { type FindingCode, keptFindings, ruleOf, STATE_RULES } from "../../service/findings/mod.ts";
-import { judged } from "./cluster_finding.ts";
+import { judged, placeOf } from "./cluster_finding.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
 import type { ClusterFinding } from "./overview_types.ts";
 import { countText, durationText } from "./page/number_format.ts";
@@ -20,11 +20,7 @@ const ILL_STATES: { readonly [state: string]: { readonly code: FindingCode; read
 /** Returns a node's outage, or else its findings. `places` are the node's services that the viewer may see. */
 export function nodeFindings(facts: NodeFacts, places: readonly Place[]): ClusterFinding[] {
   const { member: { name, state, sinceMs }, report, error, isSilent } = facts;
-  const outage = (
-    code: FindingCode,
-    headline: string,
-    text = "",
-  ): ClusterFinding[] => [judged(code, headline, { nodes: [name], text })];
+  const outage = (code: FindingCode, headline: string, text = "") => [judged(code, headline, { nodes: [name], text })];
   if (state === "left") return [];
   if (state === "failed") {
     const lost = places.filter(({ wanted }) => wanted > 0).map(({ service }) => service);
@@ -61,11 +57,7 @@ export function instanceFindings(
   places: readonly Place[],
   nodes: readonly NodeFacts[],
 ): ClusterFinding[] {
-  const about = (some: readonly PlacedInstance[]) => ({
-    service,
-    nodes: [...new Set(some.map(({ node }) => node))],
-    instances: some.map(({ node, instance }) => `${node} ${instance}`),
-  });
+  const about = (some: readonly PlacedInstance[]) => ({ service, ...placeOf(some) });
   const isUp = rows.some(({ state }) => state === "up");
   const ill = Map.groupBy(rows.filter(({ state }) => Object.hasOwn(ILL_STATES, state)), ({ state }) => state);
   const findings = [...ill].map(([state, some]) => {

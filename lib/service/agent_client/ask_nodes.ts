@@ -37,7 +37,19 @@ export function askNodes<T>(
   timeoutMs: number = ANSWER_MS_MAX,
   connect: (node: string) => Promise<AgentClient> = connectorFor(members, timeoutMs),
 ): Promise<NodeAnswer<T>[]> {
-  return mapConcurrent(members, NODES_AT_ONCE_MAX, (member) => askOne(member, ask, timeoutMs, connect));
+  return mapConcurrent(members, NODES_AT_ONCE_MAX, async (member): Promise<NodeAnswer<T>> => {
+    const deadline = new Deadline(pathTimeoutMs(timeoutMs, "conversation", member.slowRttMs));
+    const connecting = connect(member.id);
+    try {
+      const agent = await deadline.within(connecting, `connecting to node ${member.name}`);
+      return { member, value: await deadline.within(ask(agent, member), `asking node ${member.name}`) };
+    } catch (error) {
+      return { member, error: toCellError(error) };
+    } finally {
+      // Close the connection in the background, even if it opens after the timeout.
+      void connecting.then((agent) => agent.close()).catch(() => {});
+    }
+  });
 }
 
 /**
@@ -47,23 +59,4 @@ export function askNodes<T>(
 function connectorFor(members: readonly Member[], timeoutMs: number): (node: string) => Promise<AgentClient> {
   const known = new Map(members.length > 1 ? answeringMembers(members).map((member) => [member.id, member]) : []);
   return (id) => connectToAgent({ node: known.get(id) ?? id, timeoutMs });
-}
-
-async function askOne<T>(
-  member: Member,
-  ask: (agent: AgentClient, member: Member) => Promise<T>,
-  timeoutMs: number,
-  connect: (node: string) => Promise<AgentClient>,
-): Promise<NodeAnswer<T>> {
-  const deadline = new Deadline(pathTimeoutMs(timeoutMs, "conversation", member.slowRttMs));
-  const connecting = connect(member.id);
-  try {
-    const agent = await deadline.within(connecting, `connecting to node ${member.name}`);
-    return { member, value: await deadline.within(ask(agent, member), `asking node ${member.name}`) };
-  } catch (error) {
-    return { member, error: toCellError(error) };
-  } finally {
-    // Close the connection in the background, even if it opens after the timeout.
-    void connecting.then((agent) => agent.close()).catch(() => {});
-  }
 }

@@ -2,9 +2,9 @@ import { CellError, mapConcurrent, nameList, NOT_REACHABLE, type Reach, SECOND, 
 import type { KeptService, NodeDataStatus } from "../agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 import { requireKept } from "./fleet_queries.ts";
+import { NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
 
 const ANSWER_MS_MAX = 10 * SECOND;
-const NODES_AT_ONCE = 16;
 
 /** The nodes' reports on a service's data. */
 export interface DataSurvey {
@@ -23,7 +23,7 @@ export async function surveyData(service: string): Promise<DataSurvey> {
   const members = (await own.members()).filter(({ state }) => state !== "left");
   const nodes: DataSurvey["nodes"][number][] = [];
   const silent: DataSurvey["silent"][number][] = [];
-  await mapConcurrent(members, NODES_AT_ONCE, async ({ id, name, state, isSelf }) => {
+  await mapConcurrent(members, NODES_AT_ONCE_MAX, async ({ id, name, state, isSelf }) => {
     if (state === "failed") return void silent.push({ node: name, reason: `it is ${NOT_REACHABLE}`, isFailed: true });
     try {
       await using other = isSelf ? undefined : await connectToAgent({ node: id, timeoutMs: ANSWER_MS_MAX });

@@ -14,7 +14,7 @@
  *
  * This part loads neither the agent's database nor its supervisor.
  */
-export { isAbsent, runningAgent, tryAgent } from "./agent_status_probe.ts";
+export { ifAgentRuns, isAbsent, runningAgent, tryAgent, withAgent } from "./agent_status_probe.ts";
 export { REPLACE_ADVICE } from "./agent_versions.ts";
 export { answerOrWarning } from "./answer_or_warning.ts";
 export {

@@ -4,6 +4,7 @@ import { FormCall } from "./form_call.ts";
 import { fieldView, requestOf } from "./form_fields.ts";
 import type { PanelHost } from "./gateway_request.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
+import { controlsHeading } from "./card_parts.ts";
 
 /** A process younger than this may have a new schema, so the forms are reloaded. */
 const YOUNG_MS = 3000;
@@ -87,20 +88,14 @@ export class CallPanel {
     const methods = typeof forms !== "string" && form && forms.map(({ name }) => option(name, form.name));
     const absence = typeof forms === "string" ? forms : `${this.service} has no methods.`;
     return [
-      h(
-        "header",
-        {},
-        h("h2", {}, "Call a method"),
+      controlsHeading(
+        "Call a method",
         h(
-          "div",
-          { class: "controls" },
-          h(
-            "select",
-            { id: "call-service", "aria-label": "Service to call" },
-            [...names].map((name) => option(name, this.service)),
-          ),
-          methods && h("select", { key: this.service, id: "call-method", "aria-label": "Method" }, methods),
+          "select",
+          { id: "call-service", "aria-label": "Service to call" },
+          [...names].map((name) => option(name, this.service)),
         ),
+        methods && h("select", { key: this.service, id: "call-method", "aria-label": "Method" }, methods),
       ),
       form === undefined ? absence && h("p", { class: "empty" }, absence) : h(
         "div",

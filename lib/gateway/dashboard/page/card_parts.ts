@@ -10,6 +10,11 @@ export function heading(title: string, note: Child): Shape {
   return h("header", {}, h("h2", {}, title), h("span", { class: "note" }, note));
 }
 
+/** The title of a card, with controls beside it. */
+export function controlsHeading(title: string, ...controls: Child[]): Shape {
+  return h("header", {}, h("h2", {}, title), h("div", { class: "controls" }, controls));
+}
+
 /** The titles of a table's columns. */
 export function tableHead(titles: readonly string[]): Shape {
   return h("thead", {}, h("tr", {}, titles.map((title) => h("th", { scope: "col" }, title))));

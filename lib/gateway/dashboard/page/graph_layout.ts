@@ -105,15 +105,14 @@ function ranksOf(names: readonly string[], arrows: Graph["arrows"]): Map<string,
     order.unshift(name);
   };
   for (const name of [...names.filter((name) => arrows.every(({ to }) => to !== name)), ...names]) visit(name);
+  const neighboursOf = (name: string) => arrows.flatMap(({ from, to }) => to === name ? from : from === name ? to : []);
   const ranks = new Map<string, number>();
   for (const name of order) {
-    const neighbours = arrows.flatMap(({ from, to }) => to === name ? [from] : from === name ? [to] : []);
-    ranks.set(name, Math.max(-1, ...neighbours.map((other) => ranks.get(other) ?? -1)) + 1);
+    ranks.set(name, Math.max(-1, ...neighboursOf(name).map((other) => ranks.get(other) ?? -1)) + 1);
   }
   // Move a box without callers to the rank just before its nearest callee, to keep its arrows short.
   for (const name of order.filter((one) => ranks.get(one) === 0 && called.has(one))) {
-    const neighbours = arrows.flatMap(({ from, to }) => to === name ? [from] : from === name ? [to] : []);
-    ranks.set(name, Math.min(...neighbours.map((other) => ranks.get(other)!)) - 1);
+    ranks.set(name, Math.min(...neighboursOf(name).map((other) => ranks.get(other)!)) - 1);
   }
   return ranks;
 }

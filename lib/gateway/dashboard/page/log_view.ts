@@ -1,6 +1,6 @@
 import type { LogBatch, LogRow } from "../overview_types.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
-import { timeView } from "./card_parts.ts";
+import { controlsHeading, timeView } from "./card_parts.ts";
 import { countText } from "./number_format.ts";
 import type { LogState, PageState } from "./page_state.ts";
 
@@ -32,31 +32,25 @@ export function logView({ logs, selected, overview }: PageState): Child {
     unfollowed > 0 && `${countText(unfollowed, "log")} left out. Select a service to see its own.`,
   ];
   return [
-    h(
-      "header",
-      {},
-      h("h2", {}, "Logs"),
+    controlsHeading(
+      "Logs",
       h(
-        "div",
-        { class: "controls" },
-        h(
-          "select",
-          { id: "log-service", "aria-label": "Service" },
-          h("option", { value: "" }, "All services"),
-          [...names].map((name) => h("option", { key: name, value: name }, name)),
-        ),
-        h("input", {
-          id: "log-match",
-          type: "search",
-          maxlength: 200,
-          placeholder: "Filter: words, -word, stderr",
-          "aria-label": "Filter",
-          "aria-keyshortcuts": "/",
-          autocapitalize: "off",
-          spellcheck: "false",
-        }),
-        h("button", { id: "log-pause", "aria-pressed": String(isPaused) }, isPaused ? "Resume" : "Pause"),
+        "select",
+        { id: "log-service", "aria-label": "Service" },
+        h("option", { value: "" }, "All services"),
+        [...names].map((name) => h("option", { key: name, value: name }, name)),
       ),
+      h("input", {
+        id: "log-match",
+        type: "search",
+        maxlength: 200,
+        placeholder: "Filter: words, -word, stderr",
+        "aria-label": "Filter",
+        "aria-keyshortcuts": "/",
+        autocapitalize: "off",
+        spellcheck: "false",
+      }),
+      h("button", { id: "log-pause", "aria-pressed": String(isPaused) }, isPaused ? "Resume" : "Pause"),
     ),
     h(
       "div",

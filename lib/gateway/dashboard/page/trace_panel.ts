@@ -3,6 +3,7 @@ import type { PanelHost } from "./gateway_request.ts";
 import { countText, microsText } from "./number_format.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { stepName, waterfall } from "./waterfall.ts";
+import { heading } from "./card_parts.ts";
 
 const ANSWER_MS_MAX = 10_000;
 
@@ -50,16 +51,7 @@ export class TracePanel {
       missing.length > 0 && `No steps from ${missing.join(", ")}.`,
     ];
     return [
-      h(
-        "header",
-        {},
-        h("h2", {}, "Traces"),
-        h(
-          "span",
-          { class: "note" },
-          `failed, slow and latest${this.#service ? ` with ${this.#service}` : ""}, slowest first`,
-        ),
-      ),
+      heading("Traces", `failed, slow and latest${this.#service ? ` with ${this.#service}` : ""}, slowest first`),
       id === undefined ? h("p", { class: "empty" }, "No traces yet. Requests, calls and events appear here.") : h(
         "div",
         { class: "halves" },
