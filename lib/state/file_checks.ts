@@ -1,6 +1,6 @@
 import { accessSync, constants, openSync, readSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { attempting, CellError } from "../base/mod.ts";
+import { attempting, CellError, errorCode } from "../base/mod.ts";
 import { effectiveUserId, ownedFile } from "../host/sys/mod.ts";
 import { notAState } from "./state_errors.ts";
 
@@ -58,7 +58,7 @@ function assertWritable(path: string, { mode }: Stats, bits: number, advice: str
     accessSync(path, constants.R_OK | constants.W_OK);
     if ((mode & bits) === bits) return;
   } catch (error) {
-    if ((error as { code?: unknown }).code === "EROFS") {
+    if (errorCode(error) === "EROFS") {
       throw new CellError(
         "FAILED_PRECONDITION",
         `opening ${path}: the file system is read-only. Mount it for writing, or set CELL_HOME to a directory elsewhere.`,

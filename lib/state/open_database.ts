@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { chmodSync, linkSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError, KIB, MIB, SECOND, succeeds } from "../base/mod.ts";
+import { CellError, errorCode, KIB, MIB, SECOND, succeeds } from "../base/mod.ts";
 import { restrictToOwner, syncPath } from "../host/sys/mod.ts";
 import { assertOwnLog } from "./wal_mismatch_check.ts";
 import { verified } from "./checksum.ts";
@@ -182,7 +182,7 @@ function createDatabase(path: string): void {
     linkSync(temporary, path);
     syncPath(dirname(path));
   } catch (error) {
-    if ((error as { code?: unknown }).code !== "EEXIST") throw error;
+    if (errorCode(error) !== "EEXIST") throw error;
   } finally {
     removeDatabase(temporary);
   }

@@ -1,14 +1,7 @@
 import { SQLiteError } from "bun:sqlite";
 import { basename } from "node:path";
-import { CellError } from "../base/mod.ts";
+import { CellError, errorCode } from "../base/mod.ts";
 import { DamagedRow } from "./checksum.ts";
-
-/** Returns the advice for an unusable state file. */
-function restoreAdvice(path: string): string {
-  const name = basename(path);
-  return `Nothing was changed. Bring a backup back with cell restore FILE, or move ${name}, ${name}-wal and ${name}-shm ` +
-    "away and deploy anew.";
-}
 
 /** The error codes other than SQLITE_FULL that mean a full disk. */
 const FULL_DISK: readonly string[] = ["SQLITE_IOERR_SHMSIZE", "ENOSPC", "EDQUOT"];
@@ -17,8 +10,7 @@ const FULL_DISK: readonly string[] = ["SQLITE_IOERR_SHMSIZE", "ENOSPC", "EDQUOT"
 export function stateError(path: string, attempt: string, error: unknown): CellError {
   if (error instanceof CellError) return error;
   if (error instanceof DamagedRow) return damaged(path, error.message, error);
-  const code = (error as { code?: unknown } | null)?.code;
-  if (typeof code === "string" && FULL_DISK.includes(code)) return full(path, attempt, error);
+  if (FULL_DISK.includes(errorCode(error) ?? "")) return full(path, attempt, error);
   if (!(error instanceof SQLiteError)) {
     return new CellError("INTERNAL", `${attempt}: using ${path}: ${String(error)}`, { cause: error });
   }
@@ -74,18 +66,19 @@ function full(path: string, attempt: string, cause: unknown): CellError {
 
 /** The error for a damaged state file. */
 export function damaged(path: string, why: string, cause?: unknown): CellError {
-  return new CellError("DATA_LOSS", `reading ${path}: it is damaged: ${why}. ${restoreAdvice(path)}`, { cause });
+  return unusable(path, `it is damaged: ${why}`, cause);
 }
 
 /** The error for a file that is not a state of Cell. */
 export function notAState(path: string, why: string, cause?: unknown): CellError {
-  return new CellError(
-    "DATA_LOSS",
-    `reading ${path}: it is not a state database of Cell: ${why}. ${restoreAdvice(path)}`,
-    {
-      cause,
-    },
-  );
+  return unusable(path, `it is not a state database of Cell: ${why}`, cause);
+}
+
+function unusable(path: string, why: string, cause: unknown): CellError {
+  const name = basename(path);
+  const advice =
+    `Bring a backup back with cell restore FILE, or move ${name}, ${name}-wal and ${name}-shm away and deploy anew.`;
+  return new CellError("DATA_LOSS", `reading ${path}: ${why}. Nothing was changed. ${advice}`, { cause });
 }
 
 /** The error for a database whose write-ahead log belongs to another state. */

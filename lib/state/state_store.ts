@@ -135,11 +135,10 @@ export class StateStore implements Disposable {
    */
   adjust(name: string, change: (before: StoredSettings) => Partial<StoredSettings>): void {
     const changed = (before: StoredSettings): StoredSettings => settingsOf({ ...before, ...change(before) });
-    this.#write(`configuring ${name}`, () =>
-      this.#change(name, ({ earlier, ...service }) => ({
-        ...changed(service),
-        earlier: { ...earlier, beforeTrial: earlier.beforeTrial && changed(earlier.beforeTrial) },
-      })));
+    this.#update("configuring", name, ({ earlier, ...service }) => ({
+      ...changed(service),
+      earlier: { ...earlier, beforeTrial: earlier.beforeTrial && changed(earlier.beforeTrial) },
+    }));
   }
 
   /**
@@ -147,11 +146,10 @@ export class StateStore implements Disposable {
    * release fails.
    */
   configureTrial(name: string, settings: Partial<StoredSettings>): void {
-    this.#write(`configuring ${name}`, () =>
-      this.#change(name, (service) => ({
-        ...settings,
-        earlier: { ...service.earlier, beforeTrial: service.earlier.beforeTrial ?? settingsOf(service) },
-      })));
+    this.#update("configuring", name, (service) => ({
+      ...settings,
+      earlier: { ...service.earlier, beforeTrial: service.earlier.beforeTrial ?? settingsOf(service) },
+    }));
   }
 
   /**
@@ -159,23 +157,17 @@ export class StateStore implements Disposable {
    * it.
    */
   setBeforeTakeover(name: string, beforeTakeover: Deployment | undefined): void {
-    this.#write(
-      `changing ${name}`,
-      () => this.#change(name, ({ earlier }) => ({ earlier: { ...earlier, beforeTakeover } })),
-    );
+    this.#update("changing", name, ({ earlier }) => ({ earlier: { ...earlier, beforeTakeover } }));
   }
 
   /** Replaces the releases that a rollback can restore. */
   setReplaced(name: string, replaced: readonly RememberedRelease[]): void {
-    this.#write(`changing ${name}`, () => this.#change(name, ({ earlier }) => ({ earlier: { ...earlier, replaced } })));
+    this.#update("changing", name, ({ earlier }) => ({ earlier: { ...earlier, replaced } }));
   }
 
   /** Deletes the node's own service and the rollback history from before the cluster took a service over. */
   forgetBeforeTakeover(name: string): void {
-    this.#write(
-      `changing ${name}`,
-      () => this.#change(name, ({ earlier: { beforeTrial } }) => ({ earlier: { beforeTrial } })),
-    );
+    this.#update("changing", name, ({ earlier: { beforeTrial } }) => ({ earlier: { beforeTrial } }));
   }
 
   /**
@@ -203,14 +195,8 @@ export class StateStore implements Disposable {
       if (numbers.includes(number) || number > Math.max(...numbers)) {
         throw new CellError("FAILED_PRECONDITION", `deploying ${name}: the number ${number} is taken, or too high`);
       }
-      this.#putRelease(name, {
-        ...release,
-        number,
-        role: "active",
-        parallel: false,
-        observeMs: 0,
-        createdAt: new Date(),
-      });
+      const createdAt = new Date();
+      this.#putRelease(name, { ...release, number, role: "active", parallel: false, observeMs: 0, createdAt });
     });
   }
 
@@ -228,10 +214,8 @@ export class StateStore implements Disposable {
       }
       const kept = survivingReleases(releases, candidate);
       const gone = releases.filter((release) => release !== candidate && !kept.includes(release));
-      this.#change(
-        name,
-        ({ earlier }) => ({ earlier: { ...earlier, replaced: replacedAfter(service, candidate, gone) } }),
-      );
+      const replaced = replacedAfter(service, candidate, gone);
+      this.#change(name, ({ earlier }) => ({ earlier: { ...earlier, replaced } }));
       for (const release of gone) {
         this.database.run("DELETE FROM releases WHERE service = ? AND number = ?", [name, release.number]);
       }
@@ -346,6 +330,10 @@ export class StateStore implements Disposable {
       ...outcome === "failed" && beforeTrial && settingsOf(beforeTrial),
       earlier,
     }));
+  }
+
+  #update(verb: string, name: string, change: (service: StoredService) => Partial<StoredService>): void {
+    this.#write(`${verb} ${name}`, () => this.#change(name, change));
   }
 
   #change(name: string, change: (service: StoredService) => Partial<StoredService>): void {
