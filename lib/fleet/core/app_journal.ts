@@ -165,17 +165,8 @@ export class AppJournal {
     const release = plan?.releases[Number(isOnTrial)]?.number ?? 0;
     const size = (isOnTrial ? plan.before?.size : undefined) ?? plan?.size;
     const sizing = size && release > 0 ? { ...DEFAULT_SIZING, ...deployedSettings(askedOf(size)) } : undefined;
-    return {
-      kind: "app",
-      service,
-      app,
-      isPending: true,
-      life: this.#lifeOf(service),
-      deploy: 0,
-      step: 0,
-      release,
-      sizing,
-    };
+    const life = this.#lifeOf(service);
+    return { kind: "app", service, app, isPending: true, life, deploy: 0, step: 0, release, sizing };
   }
 
   /**

@@ -177,14 +177,8 @@ export function usualReachOf({ membership }: Pick<PlanContext, "membership">): R
 export function copyWaitText({ service, copies, reports }: Plan, reach: Reach): string | undefined {
   if (copies === undefined || copies.candidates.length > 0) return undefined;
   const nodes = [...reports.values()].filter(({ status }) => status.copy !== undefined).map((report) => {
-    const { name, isLive } = report.node;
-    return `${name} ${
-      !isLive
-        ? "is away"
-        : hasUsableCopy(report)
-        ? "does not have the deploying node among its managers"
-        : "may lack writes"
-    }`;
+    const why = hasUsableCopy(report) ? "does not have the deploying node among its managers" : "may lack writes";
+    return `${report.node.name} ${report.node.isLive ? why : "is away"}`;
   });
   return `it waits for a node with a current copy of its data: ${nodes.sort().join(", ")}. ` +
     takeoverAdvice(service, "To go on with the most recent copy that is left", reach);

@@ -8,7 +8,7 @@
  * and nodes would offer each other the difference in every exchange. For the same reason an extension is replaced and
  * expires exactly as those versions treat it (conflict_codec.ts).
  */
-import { assert, ByteReader, CellError, type CellVersion } from "../../base/mod.ts";
+import { assert, ByteReader, CellError, type CellVersion, tolerating } from "../../base/mod.ts";
 import { isWithinBounds } from "./extension_bounds.ts";
 import type { Sha256 } from "./placement.ts";
 import { type RecordStore, REFRESH_MS } from "./record_store.ts";
@@ -66,6 +66,14 @@ export class Extensions {
     const atMsMin = before === undefined || this.records.isMisdated(before) ? 0 : before.body.atMs + 1;
     const atMs = Math.max(Math.floor(this.options.wallMs()), atMsMin);
     this.records.write(before?.subject ?? this.#freeSlot(body), { ...body, atMs });
+  }
+
+  /** Makes these payloads, by key, this node's only statements of a type. Leaves out those that find no slot. */
+  writeOnly(type: ExtensionType, payloads: ReadonlyMap<string, Uint8Array>): void {
+    for (const { body: { key }, writer } of this.read(type)) {
+      if (writer === this.options.self && !payloads.has(key)) this.write(type, key, WITHDRAWN);
+    }
+    for (const [key, payload] of payloads) tolerating(["RESOURCE_EXHAUSTED"], () => this.write(type, key, payload));
   }
 
   /**

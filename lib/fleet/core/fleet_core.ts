@@ -405,10 +405,9 @@ export class FleetCore implements FleetState {
   }
 
   #reconcilerOf(service: string): ServiceReconciler {
-    const reconciler = this.#reconcilers.get(service) ??
-      new ServiceReconciler(service, { ...this.options, requestReconcile: (name) => this.requestReconcile(name) });
-    this.#reconcilers.set(service, reconciler);
-    return reconciler;
+    const requestReconcile = (name: string) => this.requestReconcile(name);
+    const create = () => new ServiceReconciler(service, { ...this.options, requestReconcile });
+    return this.#reconcilers.getOrInsertComputed(service, create);
   }
 
   #wakeReconcilers(nowMs: number): void {

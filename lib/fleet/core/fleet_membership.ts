@@ -1,5 +1,5 @@
 import { ID_LABEL, isPin, type Labels, unmetText, withBuiltInLabels } from "../../base/mod.ts";
-import type { Author, NodeSpec } from "./record_types.ts";
+import type { Author, NodeSpec, Sizing } from "./record_types.ts";
 import type { Candidate } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
 
@@ -82,6 +82,11 @@ export function unfitness(node: MemberNode, where: readonly string[], authors: r
   if (node.spec.isDrained) return "is drained";
   if (node.capacity === 0) return "has capacity 0";
   return unmetText(where, node.labels);
+}
+
+/** Whether a node can run a service under its present records. An unknown node cannot. */
+export function fits(node: MemberNode | undefined, service: { size: Sizing; authors: readonly Author[] }): boolean {
+  return node !== undefined && unfitness(node, service.size.where, service.authors) === undefined;
 }
 
 /** Whether `writer` obeys these authors, and every node that obeys them also obeys `writer`. */

@@ -104,10 +104,8 @@ function scoreNodes(nodes: readonly Candidate[], score: (node: Candidate) => num
   // Zones with the same name in different regions are distinct.
   const regions = new Map<string, Counter & { readonly zones: Map<string, Counter> }>();
   return nodes.map((node) => {
-    let region = regions.get(node.region);
-    if (region === undefined) regions.set(node.region, region = { count: 0, zones: new Map() });
-    let zone = region.zones.get(node.zone);
-    if (zone === undefined) region.zones.set(node.zone, zone = { count: 0 });
+    const region = regions.getOrInsertComputed(node.region, () => ({ count: 0, zones: new Map() }));
+    const zone = region.zones.getOrInsert(node.zone, { count: 0 });
     return { node, count: 0, score: score(node), region, zone };
   });
 }

@@ -1,5 +1,5 @@
 import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
-import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
+import { fits, type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
 import { type FutileFailover, futileFailover } from "./futile_failover.ts";
 import { preferredOwnerOf } from "./preferred_owner.ts";
@@ -33,10 +33,8 @@ export class PlacementView {
 
   /** Whether placement may choose node `id` for a service. */
   mayRunOn(service: string, id: string): boolean {
-    const node = this.core.membership.get(id);
     const desired = this.desiredState(service);
-    return node !== undefined && desired !== undefined &&
-      unfitness(node, desired.size.where, desired.authors) === undefined;
+    return desired !== undefined && fits(this.core.membership.get(id), desired);
   }
 
   /** See `futileFailover`, for this node. "unknown" before the other nodes' records have arrived. */

@@ -2,7 +2,7 @@
  * The records of claims to public TCP ports. They are extensions, because Cell 0.2.0 would take a site record for a host and
  * order its certificate. One statement has all ports of a service, so that they need only one of the node's slots.
  */
-import { ByteReader, ByteWriter, ifWellFormed, tolerating } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
 import { serviceName } from "./field_codec.ts";
 import type { ExtensionType } from "./extensions.ts";
 import type { FleetCore } from "./fleet_core.ts";
@@ -30,18 +30,18 @@ export function publishPortClaims(claims: readonly SiteClaim[], core: Core, wall
   const said = extensions.read(PORT_CLAIMS).filter(({ writer }) => writer === self.id).map(({ body }) => body);
   const before = said.flatMap(({ key, payload }) => readClaims(key, payload));
   const owners = new SiteOwners(recordedPortClaims(core));
-  const byService = Map.groupBy(claims, ({ service }) => service);
-  for (const { key } of said) if (!byService.has(key)) extensions.write(PORT_CLAIMS, key, new Uint8Array());
-  for (const [service, all] of byService) {
+  const payloads = new Map<string, Uint8Array>();
+  for (const [service, all] of Map.groupBy(claims, ({ service }) => service)) {
     const own = all.slice(0, PORTS_MAX);
     const payload = new ByteWriter().uint8(own.length);
     for (const claim of own) {
       const sinceMs = before.find((one) => one.service === service && one.host === claim.host)?.sinceMs;
       payload.uint16(portOf(claim)!).uint48(sinceMs ?? owners.sinceMsOf(claim, wallMs)).uint8(Number(claim.isKept));
     }
-    // Without a free slot the port stays closed, which the deploy reports. The node's hosts must not suffer from it.
-    tolerating(["RESOURCE_EXHAUSTED"], () => extensions.write(PORT_CLAIMS, service, payload.finish()));
+    payloads.set(service, payload.finish());
   }
+  // Without a free slot the port stays closed, which the deploy reports. The node's hosts must not suffer from it.
+  extensions.writeOnly(PORT_CLAIMS, payloads);
 }
 
 function readClaims(service: string, payload: Uint8Array): DatedClaim[] {

@@ -5,7 +5,7 @@
 import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
 import { moveTargetOf } from "./copy_placement.ts";
 import type { Extensions, ExtensionType } from "./extensions.ts";
-import { type MemberNode, unfitness } from "./fleet_membership.ts";
+import { fits, type MemberNode } from "./fleet_membership.ts";
 import type { VersionId } from "./record_types.ts";
 import { type ChoiceContext, highestEpoch, type Plan, type PlanContext } from "./service_plan.ts";
 
@@ -41,7 +41,7 @@ export function publishOwnerClaim(extensions: Extensions, service: string, claim
 export function preferredOwnerOf(plan: Plan, extensions: Extensions, context: PlanContext): PreferredOwner | undefined {
   const { service, size, reports, copies } = plan;
   const holds = ({ node, epoch, movesId }: PreferredOwner): boolean =>
-    fits(plan, context.membership.get(node)) && highestEpoch(reports.values()) - epoch < NEW_HISTORY_EPOCHS &&
+    fits(context.membership.get(node), plan) && highestEpoch(reports.values()) - epoch < NEW_HISTORY_EPOCHS &&
     ((moveTargetOf(size) ?? node) === node || (movesId === size.movesId && copies?.target === undefined));
   return extensions.read(PREFERRED_OWNER).filter(({ body }) => body.key === service)
     .flatMap(({ writer, body }) => ifWellFormed(() => ({ node: writer, ...readClaim(body.payload) })) ?? [])
@@ -56,11 +56,7 @@ export function mayBePreferred(plan: Plan, owner: MemberNode, { membership, stay
   if (!staysUp(owner) && moveTargetOf(plan.size) !== owner.id) return false;
   const target = moveTargetOf(plan.size) ?? owner.id;
   const hasArrived = plan.reports.get(target)?.status.arrivedBy === plan.size.movesId;
-  return fits(plan, owner) && (target === owner.id || hasArrived || !fits(plan, membership.get(target)));
-}
-
-function fits({ size, authors }: Plan, node: MemberNode | undefined): boolean {
-  return node !== undefined && unfitness(node, size.where, authors) === undefined;
+  return fits(owner, plan) && (target === owner.id || hasArrived || !fits(membership.get(target), plan));
 }
 
 function readClaim(payload: Uint8Array): OwnerClaim {

@@ -6,17 +6,14 @@
 import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
 import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
-import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
+import { authorsOf, type Plan, type PlanContext, type Report } from "./service_plan.ts";
 import { hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
 
 const KINDS = ["size", "code"] as const;
 
 /** A node that has a service according to its last status. The node may be down or partitioned. */
-export interface ReplicaNode {
-  readonly node: MemberNode;
-  readonly status: NodeStatus;
-}
+type ReplicaNode = Pick<Report, "node" | "status">;
 
 /** Re-signs records on this node, either as their author or as the deputy of an absent author. */
 export class RecordEndorser {

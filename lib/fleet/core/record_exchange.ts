@@ -2,7 +2,7 @@
  * Anti-entropy between two nodes. The caller sends the sums of its buckets, and gets the fingerprints of the buckets that
  * differ. Then it trades in batches: it sends records that the other node lacks, and names those that it lacks itself.
  */
-import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, compareBytes, KIB, MalformedError } from "../../base/mod.ts";
 import type { Signed } from "./record_types.ts";
 import type { RecordStore } from "./record_store.ts";
 import { BUCKETS } from "./record_table.ts";
@@ -146,8 +146,7 @@ function readBatch(reader: ByteReader, { writers }: RecordStore, take: TakeRecor
     const node = reader.hex(16, "a writer");
     const certificate = reader.block(ITEM_BYTES_MAX, "a certificate");
     const known = writers.get(node)?.certificate;
-    const isKnown = known?.length === certificate.length && known.every((byte, index) => byte === certificate[index]);
-    if (!isKnown) writers.accept(Uint8Array.from(certificate));
+    if (known === undefined || compareBytes(known, certificate) !== 0) writers.accept(Uint8Array.from(certificate));
   });
   take(readList(reader, BATCH_RECORDS_MAX, () => reader.block(ITEM_BYTES_MAX, "a record")));
 }

@@ -90,6 +90,11 @@ export class RecordSpreader {
     return this.#peers.length + 1 >= MANY_NODES && !this.isListening;
   }
 
+  /** The peers whose `NodeSpec` record this node has. */
+  get #knownPeers(): string[] {
+    return this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
+  }
+
   get #pauseMsMin(): number {
     return this.#isLarge ? LARGE_PAUSE_MS_MIN : PAUSE_MS_MIN;
   }
@@ -122,10 +127,7 @@ export class RecordSpreader {
    */
   push(urgent: readonly Signed[], done: () => void = () => {}): void {
     const { records, wire } = this.options;
-    const peers = this.#peers.filter((node) => records.table.get("node", "", node) !== undefined).slice(
-      0,
-      PUSHED_TO_MAX,
-    );
+    const peers = this.#knownPeers.slice(0, PUSHED_TO_MAX);
     let pending = peers.length;
     if (pending === 0 || urgent.length === 0) return done();
     const request = offerOf(urgent, records);
@@ -144,11 +146,8 @@ export class RecordSpreader {
 
   /** Answers a request of another node. Throws `MalformedError`. */
   answer(request: Uint8Array): Uint8Array {
-    return answerExchange(request, {
-      ...this.options,
-      take: (batch) => this.#take(batch),
-      isListening: this.isListening,
-    });
+    const { options, isListening } = this;
+    return answerExchange(request, { ...options, isListening, take: (batch) => this.#take(batch) });
   }
 
   tick(): void {
@@ -161,7 +160,7 @@ export class RecordSpreader {
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
     // Prefer members whose `NodeSpec` record this node has. Any other member has just joined, and starts an
     // exchange itself.
-    const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
+    const known = this.#knownPeers;
     const peers = known.length > 0 ? known : this.#peers;
     const [successor] = ringAfter(this.options.records.self, peers);
     if (successor === undefined) return;

@@ -65,15 +65,16 @@ export class RecordTable {
   /** Stores a record in the place of the one with its key. */
   put(record: Signed): void {
     const { body: { kind }, subject, writer } = record;
-    const before = this.withKey(kind, subject, writer);
+    const key = keyOf(kind, subject, writer);
+    const before = this.#records.get(key);
     if (before !== undefined) this.delete(before);
-    this.#records.set(keyOf(kind, subject, writer), record);
+    this.#records.set(key, record);
     this.#counts.set(writer, this.countOf(writer) + 1);
-    mapAt(this.#groups, `${kind} ${serviceOf(record)}`).set(keyOf(kind, subject, writer), record);
+    this.#groups.getOrInsertComputed(`${kind} ${serviceOf(record)}`, () => new Map()).set(key, record);
     if (kind === "code") this.subjects.add(subject);
     if (kind === "note") return;
     const fingerprint = fingerprintOf(record);
-    mapAt(this.#buckets, fingerprint % BUCKETS).set(fingerprint, record);
+    this.#buckets.getOrInsertComputed(fingerprint % BUCKETS, () => new Map()).set(fingerprint, record);
     this.#add(fingerprint % BUCKETS, fingerprint);
   }
 
@@ -95,10 +96,4 @@ export class RecordTable {
   #add(bucket: number, value: number): void {
     this.sums[bucket] = (this.sums[bucket]! + value) % SUM_END;
   }
-}
-
-function mapAt<Key, Inner>(maps: Map<Key, Map<Inner, Signed>>, key: Key): Map<Inner, Signed> {
-  const map = maps.get(key) ?? new Map<Inner, Signed>();
-  maps.set(key, map);
-  return map;
 }

@@ -72,9 +72,7 @@ export class RolloutWaves {
       this.silent.delete(node);
       return progress === "over";
     }
-    const sinceMs = this.#awaited.get(node) ?? nowMs;
-    this.#awaited.set(node, sinceMs);
-    const endMs = sinceMs + this.silenceMsOf(node);
+    const endMs = this.#awaited.getOrInsert(node, nowMs) + this.silenceMsOf(node);
     if (nowMs >= endMs) this.silent.add(node);
     else this.nextAtMs = Math.min(this.nextAtMs, endMs);
     return this.silent.has(node);

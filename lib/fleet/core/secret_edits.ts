@@ -93,7 +93,7 @@ export class SecretEdits {
     const drafts = this.#drafts(service, code);
     for (const { name, atMs, isRemoved } of secrets) {
       const hash = context.sha256(`${service}/${name}/${self.id}`).subarray(0, SUBJECT_HASH_BYTES);
-      const subject = `secret-${Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+      const subject = `secret-${hash.toHex()}`;
       const before = recorded.find((record) => record.subject === subject)?.body;
       const hasFailed = before?.phase === "undone" || (before?.release === plan.code.id && current.id !== plan.code.id);
       const secret: SecretRecord = {

@@ -102,8 +102,8 @@ export class ServiceChanges {
    */
   current(service: string): Plan | undefined {
     const plan = this.core.plan(service);
-    const isObeyed = plan?.authors.every((author) => obeys(this.core.self, author));
-    return isObeyed && plan!.code.phase !== "removed" ? plan : undefined;
+    const isObeyed = plan !== undefined && obeysAll(this.core.self, plan.authors);
+    return isObeyed && plan.code.phase !== "removed" ? plan : undefined;
   }
 
   /**
@@ -213,14 +213,11 @@ export class ServiceChanges {
   assertOneSetOfFiles(service: string, sizing: Sizing): void {
     const reports = reportsOf(service, this.core.context);
     if (!sizing.hasCopies || isPlacedByCopies(sizing, reports)) return;
-    const names = dataReportsOf(nextSize(undefined, sizing, this.newId()), reports.values()).map(({ node }) =>
-      node.name
-    );
+    const size = nextSize(undefined, sizing, this.newId());
+    const names = dataReportsOf(size, reports.values()).map(({ node }) => node.name).sort();
     if (names.length <= 1) return;
     throw refusal(
-      `adding [cell.data] to ${service}: each of ${
-        names.sort().join(", ")
-      } has files of its own, and only one set can be ` +
+      `adding [cell.data] to ${service}: each of ${names.join(", ")} has files of its own, and only one set can be ` +
         `copied. Run it on one node first, and take data/${service} away on the others`,
     );
   }

@@ -1,5 +1,5 @@
 /** Computes a service's desired state from its records, and its `Plan` from that and the members. */
-import { programsIn, SECOND } from "../../base/mod.ts";
+import { programsIn, SECOND, sum } from "../../base/mod.ts";
 import { copyPlanOf } from "./copy_placement.ts";
 import {
   areFilesLeft,
@@ -10,7 +10,7 @@ import {
   isMoveSource,
   isTakenOff,
 } from "./data_placement.ts";
-import { type MemberNode, unfitness } from "./fleet_membership.ts";
+import { fits, type MemberNode, unfitness } from "./fleet_membership.ts";
 import { place, rankNodes, type Sha256 } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
 import type { CodeRecord, Move, Release, Signed, SizeRecord } from "./record_types.ts";
@@ -123,7 +123,7 @@ function freePlacement(
       : undefined);
   for (const [node, count] of substitutes ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
   const stranded = substitutes === undefined ? [] : unable.filter((id) => shares.has(id));
-  let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
+  let wanted = sum([...ownShares.values()]);
   for (const [node, count] of typeof size.keep === "number" && !size.isFixed ? desired.extras ?? [] : []) {
     if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
     shares.set(node, (shares.get(node) ?? 0) + count);
@@ -146,10 +146,8 @@ export function nodesUnder(
   home: MemberNode,
   context: PlanContext,
 ): MemberNode[] {
-  const { service, size, authors } = wanted;
-  const nodes = [...context.membership.values()].filter((node) =>
-    node === home || !unfitness(node, size.where, authors)
-  );
+  const { service, size } = wanted;
+  const nodes = [...context.membership.values()].filter((node) => node === home || fits(node, wanted));
   const pins = [{ node: home.id, replicas: 1 }, ...pinsOf(size, reportsOf(service, context))];
   const shares = sharesOf(wanted, pins, nodes, context.sha256);
   return nodes.filter(({ id }) => shares.has(id));

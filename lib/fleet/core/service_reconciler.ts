@@ -19,7 +19,7 @@ import {
 import type { Sha256 } from "./placement.ts";
 import { RollingRestartTracker } from "./rolling_restart_tracker.ts";
 import { RolloutTracker } from "./rollout_tracker.ts";
-import { type MemberNode, obeys } from "./fleet_membership.ts";
+import { type MemberNode, obeysAll } from "./fleet_membership.ts";
 import {
   areChosenReady,
   areChosenUp,
@@ -110,12 +110,8 @@ export class ServiceReconciler {
     const nowMs = this.options.steadyMs();
     const own = plan.reports.get(self.id)?.status;
     const isStopped = isStoppedOn(plan.size, self.id);
-    const input = {
-      plan: isStopped ? { ...plan, size: { ...plan.size, isStopped } } : plan,
-      self,
-      local,
-      before: own ?? EMPTY_STATUS,
-    };
+    const ownPlan = isStopped ? { ...plan, size: { ...plan.size, isStopped } } : plan;
+    const input = { plan: ownPlan, self, local, before: own ?? EMPTY_STATUS };
     this.tracker.follow(plan, nowMs);
     this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs);
     const status = this.#withCopy(input, this.#act(input, nowMs));
@@ -127,10 +123,8 @@ export class ServiceReconciler {
     else if (status.hasData) this.#wakeAt(nowMs + IDLE_POLL_MS);
     if (!this.#action.isRunning) this.#wakeAt(this.#action.retryAtMs);
     this.#withData = nodesWithData(plan);
-    return own === undefined && !status.isHeld && !status.isTakenOver && !status.hasData && !status.isByHand &&
-        !status.copy
-      ? undefined
-      : status;
+    const hasNews = status.isHeld || status.isTakenOver || status.hasData || status.isByHand || status.copy;
+    return own !== undefined || hasNews ? status : undefined;
   }
 
   #withCopy({ plan: { size }, self, before }: StepInput, status: NodeStatus): NodeStatus {
@@ -144,7 +138,7 @@ export class ServiceReconciler {
   #act(input: StepInput, nowMs: number): NodeStatus {
     const { plan, self, local, before } = input;
     const isChosen = plan.shares.has(self.id);
-    const isObeyed = plan.authors.every((author) => obeys(self, author));
+    const isObeyed = obeysAll(self, plan.authors);
     const isByHand = local?.active === NO_VERSION && local.candidate === undefined;
     // Request or release the lease only if the service's records come from this node's managers. Otherwise the running
     // instance keeps its lease.

@@ -75,17 +75,9 @@ export function nextCode(before: CodeRecord | undefined, edit: ReleaseEdit): Cod
 export function adoptedCode(before: CodeRecord | undefined, releases: readonly Release[]): CodeRecord {
   const { id, number } = releases[0]!;
   // Each release counts as a generation, or `lifeOf` would take the service for an earlier one of its name.
-  const generation = (before?.generation ?? 0) + number;
+  const lineage = { ...lineageAfter(before, id), generation: (before?.generation ?? 0) + number };
   const history = { releases: releases.slice(0, RELEASES_KEPT), lastNumber: number };
-  return {
-    kind: "code",
-    ...lineageAfter(before, id),
-    generation,
-    phase: "done",
-    ...history,
-    observeMs: 0,
-    failure: undefined,
-  };
+  return { kind: "code", ...lineage, phase: "done", ...history, observeMs: 0, failure: undefined };
 }
 
 /** Leaves out each release whose successor has the same code and variables, such as after a change of secrets. */
@@ -114,14 +106,8 @@ export function undoneCode(code: CodeRecord, failure: CodeRecord["failure"]): Co
 
 /** The code record that deletes a service. */
 export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
-  return {
-    ...before,
-    ...lineageAfter(before, id),
-    phase: "removed",
-    releases: [],
-    canary: undefined,
-    failure: undefined,
-  };
+  const lineage = lineageAfter(before, id);
+  return { ...before, ...lineage, phase: "removed", releases: [], canary: undefined, failure: undefined };
 }
 
 /**
@@ -146,10 +132,8 @@ export function movesAfter(
   for (;;) {
     if (moves.length > MOVES_MAX) return undefined;
     // Drop the oldest moves to make room. They are added back below if they still matter.
-    const all = [...moves, ...older.filter(({ node }) => !moves.some((move) => move.node === node))].slice(
-      0,
-      MOVES_MAX,
-    );
+    const others = older.filter(({ node }) => !moves.some((move) => move.node === node));
+    const all = [...moves, ...others].slice(0, MOVES_MAX);
     const shares = sharesWith(all);
     const short = [...wanted].find(([node, replicas]) => (shares.get(node) ?? 0) < replicas);
     if (short === undefined) return all;

@@ -7,6 +7,7 @@ import type {
   UnfitNode,
 } from "../../service/agent_api/mod.ts";
 import {
+  compareText,
   formatPercentage,
   isMachineTerm,
   isMinority,
@@ -24,7 +25,7 @@ import { copyWaitText, hasUsableCopy, reachOf, usualReachOf } from "./copy_place
 import { forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
-import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
+import { fits, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 import { areChosenUp, attemptOf, hasPassed, isFirstTrial, type Plan, type PlanContext } from "./service_plan.ts";
 import { replacedAtMs } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
@@ -104,11 +105,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     fileProblems: [...wait === undefined ? [] : [wait], ...forks.map(({ text }) => text)],
     problems: findings.map(({ text }) => text),
     ...findings.length > 0 && { findings },
-    notes: [
-      ...notesOf(facts, plan, context),
-      ...misfitNotesOf(plan),
-      ...orphanNotesOf(plan, context),
-    ],
+    notes: [...notesOf(facts, plan, context), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
   };
   return { service, isSettled: !isComing && !isGoing && !isGrowing && !isCopying && !isOwnerAwaited };
 }
@@ -130,11 +127,9 @@ export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, conte
 }
 
 /** The sorted names of the nodes that may run a service, and that only bundles reach. */
-export function bundleNodesOf({ size, authors }: Pick<Plan, "size" | "authors">, context: PlanContext): string[] {
+export function bundleNodesOf(plan: Pick<Plan, "size" | "authors">, context: PlanContext): string[] {
   return [...context.membership.values()]
-    .filter((node) =>
-      !node.isLive && context.hasBundles?.(node.id) && unfitness(node, size.where, authors) === undefined
-    )
+    .filter((node) => !node.isLive && context.hasBundles?.(node.id) && fits(node, plan))
     .map(({ name }) => name).sort();
 }
 
@@ -143,9 +138,9 @@ export function bundleNodesOf({ size, authors }: Pick<Plan, "size" | "authors">,
  * undefined if it is not waiting.
  */
 export function waitText(plan: Plan, context: PlanContext): string | undefined {
-  const { service, size, dataNode, authors } = plan;
+  const { service, size, dataNode } = plan;
   if (dataNode === undefined || dataNode.isLive) return copyWaitText(plan, reachOf(context));
-  const live = [...context.membership.values()].filter((node) => node.isLive && !unfitness(node, size.where, authors));
+  const live = [...context.membership.values()].filter((node) => node.isLive && fits(node, plan));
   const [other] = place({ service, spread: size.spread, pins: [] }, live, 1, context.sha256);
   const command = other === undefined
     ? `cell deploy FILE --name ${service} --where LABEL=VALUE`
@@ -378,5 +373,5 @@ function takenOverOn({ reports }: Plan): string[] {
 }
 
 function byNode(one: { node: string }, other: { node: string }): number {
-  return one.node < other.node ? -1 : Number(one.node > other.node);
+  return compareText(one.node, other.node);
 }

@@ -7,8 +7,8 @@ import { compareText } from "../../base/mod.ts";
 import type { HttpSite, PortRoute } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { obeys } from "./fleet_membership.ts";
-import { type RecordStore, REFRESH_MS } from "./record_store.ts";
-import type { Signed, SiteClaim, SiteRecord } from "./record_types.ts";
+import { REFRESH_MS } from "./record_store.ts";
+import type { SiteClaim, SiteRecord } from "./record_types.ts";
 import type { PlanContext } from "./service_plan.ts";
 import { isSameBody, siteSubject } from "./signed_record.ts";
 
@@ -25,7 +25,7 @@ export class SiteOwners {
       (one.sinceMs ?? 0) - (other.sinceMs ?? 0) || compareText(one.service, other.service) ||
       compareText(one.methods, other.methods)
     );
-    for (const claim of this.#claims) if (!this.#winners.has(keyOf(claim))) this.#winners.set(keyOf(claim), claim);
+    for (const claim of this.#claims) this.#winners.getOrInsert(keyOf(claim), claim);
   }
 
   /** The other service that owns the host and path of a claim; undefined if they are free or its own. */
@@ -125,7 +125,8 @@ export function isStanding(
 /** Publishes `claims` as records of node `self`, and withdraws its other claims. */
 export function publishClaims(claims: readonly SiteClaim[], self: string, context: PlanContext, wallMs: number): void {
   const { records, sha256 } = context;
-  const said = new Map(ownRecords(records, self).map((record) => [record.subject, record]));
+  const own = records.table.group("site", "").filter(({ body, writer }) => writer === self && !body.isWithdrawn);
+  const said = new Map(own.map((record) => [record.subject, record]));
   const owners = new SiteOwners(recordedClaims(context, self));
   for (const claim of claims) {
     const subject = siteSubject(claim, self, sha256);
@@ -138,10 +139,6 @@ export function publishClaims(claims: readonly SiteClaim[], self: string, contex
     }
   }
   for (const [subject, { body }] of said) records.write(subject, { ...body, isWithdrawn: true });
-}
-
-function ownRecords(records: RecordStore, self: string): Signed<SiteRecord>[] {
-  return records.table.group("site", "").filter(({ body, writer }) => writer === self && !body.isWithdrawn);
 }
 
 /**

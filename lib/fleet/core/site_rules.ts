@@ -1,5 +1,5 @@
 /** The records of a site's settings, which a gateway needs also while the site's nodes are away. */
-import { ByteReader, ByteWriter, ifWellFormed, orElse, tolerating } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, ifWellFormed, orElse } from "../../base/mod.ts";
 import { EXTENSION_PAYLOAD_BYTES_MAX as PIECE_BYTES } from "./extension_bounds.ts";
 import { HOST_BYTES_MAX, serviceName } from "./field_codec.ts";
 import type { ExtensionType } from "./extensions.ts";
@@ -87,17 +87,9 @@ export function publishStatements(statements: readonly SiteStatement[], core: Co
     }
     rules.set(service, payload.finish());
   }
-  publishOnly(SITE_RULES, rules, core);
-  publishOnly(SITE_SETTINGS, pieces, core);
-}
-
-/** Makes these payloads, by key, this node's only extensions of a type. */
-function publishOnly(type: ExtensionType, payloads: ReadonlyMap<string, Uint8Array>, { self, extensions }: Core): void {
-  for (const { body: { key }, writer } of extensions.read(type)) {
-    if (writer === self.id && !payloads.has(key)) extensions.write(type, key, new Uint8Array());
-  }
   // Without a free slot, the workers keep a guarded site closed. The node's other sites must not suffer from it.
-  for (const [key, payload] of payloads) tolerating(["RESOURCE_EXHAUSTED"], () => extensions.write(type, key, payload));
+  core.extensions.writeOnly(SITE_RULES, rules);
+  core.extensions.writeOnly(SITE_SETTINGS, pieces);
 }
 
 function piecesOf(json: string): Uint8Array[] {
