@@ -54,10 +54,9 @@ import {
   singleInstanceError,
   staysStopped,
 } from "../services/mod.ts";
-import { askGatewayRequests, machineUsage, NodeFindings } from "../health/mod.ts";
+import { type AgentSource, askGatewayRequests, machineUsage, NodeFindings } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import { isLent, type StoredService } from "../../state/mod.ts";
-import type { KnownFinding } from "../../service/findings/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 
 /**
@@ -73,11 +72,8 @@ const GONE: ServiceProgress = {
 };
 
 /** The operations on the agent's own process that the RPC handlers use. */
-export interface AgentProcess {
+export interface AgentProcess extends AgentSource {
   readonly heartbeatMs: number;
-  status(): NodeStatus;
-  /** The findings about the network, certificates, copies of data and events. */
-  findings(): Promise<KnownFinding[]>;
   /** Ends the agent and all workers; resolves when the workers have ended. */
   shutdown(): Promise<void>;
   /** Re-executes the agent's binary. Resolves just before the `exec`. */
@@ -192,11 +188,10 @@ export class AgentService
   }
 
   async remove(service: string, species?: string): Promise<void> {
-    const stored = this.local.supervisor.deployed.get(service);
+    const stored = this.#deployed.get(service);
     if (stored !== undefined && isLent(stored)) {
-      const advice = `Run cell lend ${
-        stored.releases.at(-1)!.marks.origin!.authority
-      } --remove, or cell stop ${service}`;
+      const { authority } = stored.releases.at(-1)!.marks.origin!;
+      const advice = `Run cell lend ${authority} --remove, or cell stop ${service}`;
       throw new CellError("FAILED_PRECONDITION", `removing ${service}: it is lent, and would come back. ${advice}`);
     }
     await this.removeAny(service, species);
@@ -383,11 +378,7 @@ export class AgentService
     // release.
     const isSettled = phase === "settled";
     const failure = phase === "draining" ? undefined : this.#supervisor.failureOf(service, isSettled);
-    return {
-      progress: { phase, ...arrived },
-      isSettled,
-      failure: failure === undefined ? undefined : () => failure,
-    };
+    return { progress: { phase, ...arrived }, isSettled, failure: failure && (() => failure) };
   }
 
   #find(what: string, service: string): StoredService {

@@ -173,7 +173,7 @@ export class ScaledServices {
         ...metricFailure === undefined ? [] : [`${settings.rules.metric} is unknown: ${metricFailure}`],
         ...refusal === undefined ? [] : [`the memory target is ignored: ${refusal.message}`],
       ],
-      nameOf: (node) => node === scope.self() ? ownName : scope.nameOf(node),
+      nameOf: (node) => node === scope.self() ? ownName : scope.nameOf?.(node) ?? node,
       now,
     });
   }
@@ -184,13 +184,13 @@ export class ScaledServices {
     const before = this.#autoscalers.get(service);
     if (before !== undefined && (!isMeasured || before.scope !== scope)) {
       this.#autoscalers.delete(service);
-      before.scope.withdraw(service);
+      before.scope.withdraw?.(service);
     }
     if (!isMeasured) return;
     if (!this.#autoscalers.has(service)) {
       this.#autoscalers.set(service, { scope, autoscaler: new Autoscaler(scope.self(), this.host.now()) });
     }
-    scope.settle(service);
+    scope.settle?.(service);
   }
 
   #tickAll(): void {
@@ -227,7 +227,7 @@ export class ScaledServices {
       isChanging,
       isCrashLooping,
     }, now);
-    scope.publish(service, outcome);
+    scope.publish?.(service, outcome);
     if (settings.mode === "auto" && outcome.decision !== undefined) this.#tell(service, outcome.decision);
     const latenciesMs = new Map(serving.map(({ number, pid }) => [number, autoscaler.meter.latencyMsOf(String(pid))]));
     const { count, least } = adviceOf(outcome, settings, policy, scope !== this.#node);

@@ -40,18 +40,19 @@ export interface Scope {
   /** Whether a deploy is in progress that a violated scaling rule can still fail. */
   isOnTrial(service: string): boolean;
   /** Updates the scope's state for a measured service whose settings may have changed. */
-  settle(service: string): void;
+  settle?(service: string): void;
   /** Returns this node's position among the service's nodes. Call it once per tick. */
   positionOf(service: string, local: LocalFacts): NodePosition;
   /** Records a worker's call counts, by calling node. */
   onCalls?(service: string, callers: CallsByNode): void;
   /** The scope's own lines for `cell scale --why`. */
   notesOf?(service: string): string[];
-  nameOf(node: string): string;
+  /** The name of another node. */
+  nameOf?(node: string): string;
   /** Makes the outcome of a tick known to the other nodes, and to the cluster's placement. */
-  publish(service: string, outcome: Outcome): void;
+  publish?(service: string, outcome: Outcome): void;
   /** Drops the state of a service that is no longer autoscaled. */
-  withdraw(service: string): void;
+  withdraw?(service: string): void;
 }
 
 const SELF = "self";
@@ -90,17 +91,7 @@ export class NodeScope implements Scope {
     return true;
   }
 
-  settle(): void {}
-
   positionOf(_service: string, { target }: LocalFacts): NodePosition {
     return { members: [{ node: SELF, base: 0, capacity: 1, demand: undefined }], extra: target, isBlocked: false };
   }
-
-  nameOf(node: string): string {
-    return node;
-  }
-
-  publish(): void {}
-
-  withdraw(): void {}
 }

@@ -39,20 +39,13 @@ export class WorkerSamples {
    */
   take(pid: number, report: LoadSample): Sample | undefined {
     const worker = this.#workers.get(pid);
-    const { spanMs, cpu, inFlight, rps, memory, custom, latencies } = report;
-    const figures = [
-      spanMs - 1,
-      cpu,
-      inFlight,
-      rps,
-      memory,
-      typeof custom === "number" ? custom : 0,
-      ...latencies.flat(),
-    ];
+    const { spanMs, cpu, inFlight, rps, memory, latencies } = report;
+    const custom = typeof report.custom === "number" ? report.custom : undefined;
+    const figures = [spanMs - 1, cpu, inFlight, rps, memory, custom ?? 0, ...latencies.flat()];
     if (worker === undefined || !figures.every((figure) => figure >= 0 && figure < Infinity)) return undefined;
     worker.last = report;
     worker.isSampling = true;
-    return { ...report, custom: typeof custom === "number" ? custom : undefined };
+    return { ...report, custom };
   }
 
   /** Derives a sample from the heartbeat of a worker that has not been asked for samples yet. */

@@ -78,3 +78,4 @@ export type { ScalingAdvice, ServiceSpec } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
 export type { InstanceView, ScalingView, ServiceView } from "./status_view_types.ts";
 export { QUICK_FAILURE_MS } from "./crash_loop.ts";
+export type { CallCounts } from "./error_rate.ts";

@@ -15,11 +15,6 @@ export function retryMessage(
   }
   const message = `${reason}; it is started again in ${((startAt - now) / SECOND).toFixed(1)} s`;
   if (phase !== "crash-looping") return { ...event, level, message };
-  const isRepeated = isRepeatedFailure(failures);
-  return {
-    ...event,
-    level: "error",
-    message: `crash-looping after ${counted(failures, "failure")}: ${message}`,
-    isRepeated,
-  };
+  const loop = `crash-looping after ${counted(failures, "failure")}`;
+  return { ...event, level: "error", message: `${loop}: ${message}`, isRepeated: isRepeatedFailure(failures) };
 }

@@ -387,13 +387,7 @@ export class ServiceReconciler {
     const text = `${reason}. Instances wanted from now on: ${replicas}`;
     context.tell("error", slot.id, text);
     slot.ending = "one-too-many";
-    context.emit({
-      kind: "limit",
-      service: this.name,
-      replicas,
-      reason: `${this.name}@${slot.id.number} ${text}`,
-      instance: slot.asFailed,
-    });
+    context.emit({ kind: "limit", service: this.name, replicas, ...slot.failureFor(text) });
     return true;
   }
 
@@ -405,12 +399,7 @@ export class ServiceReconciler {
     const before = this.slots.all().filter(({ isStale, isLeaving }) => isStale && !isLeaving);
     if (before.length === 0 || slot.hasSettled) return false;
     for (const other of before) other.isStale = false;
-    context.emit({
-      kind: "undone",
-      service: this.name,
-      reason: `${this.name}@${slot.id.number} ${reason}`,
-      instance: slot.asFailed,
-    });
+    context.emit({ kind: "undone", service: this.name, ...slot.failureFor(reason) });
     return this.slots.of(slot.release).length > this.desired.target;
   }
 

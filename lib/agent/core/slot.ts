@@ -1,7 +1,7 @@
 import { MINUTE, SECOND, stopBudget } from "../../base/mod.ts";
 import { restartWaitMs } from "./backoff.ts";
 import { failuresAfter, isCrashLoop } from "./crash_loop.ts";
-import { type Ending, type FailedInstance, type InstanceId } from "./effect.ts";
+import type { Ending, FailedInstance, Failure, InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import { type CoreOptions, DEFAULT_TIMEOUTS, EVENT_LOOP_LAG_MS_MAX, SINGLE_LAG_MS_MAX } from "./core_options.ts";
 import { Liveness } from "./liveness.ts";
@@ -274,6 +274,11 @@ export class Slot {
   /** The slot as the origin of a failure. */
   get asFailed(): FailedInstance {
     return { number: this.id.number, ending: this.ending };
+  }
+
+  /** A failure of this slot, with the instance's name before `reason`. */
+  failureFor(reason: string): Failure {
+    return { reason: `${this.id.service}@${this.id.number} ${reason}`, instance: this.asFailed };
   }
 
   /** Records a resource conflict. The slot waits until the owner exits or `CONFLICT_RETRY_MS` has passed. */

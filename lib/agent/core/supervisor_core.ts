@@ -409,9 +409,8 @@ export class SupervisorCore {
   }
 
   #create(name: string): ServiceReconciler {
-    const service = this.#services.get(name) ?? new ServiceReconciler(name);
+    const service = this.#services.getOrInsertComputed(name, () => new ServiceReconciler(name));
     if (this.#isClosed) service.desired.close();
-    this.#services.set(name, service);
     return service;
   }
 }

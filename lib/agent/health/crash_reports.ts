@@ -35,12 +35,8 @@ export function crashFindings(supervisor: Supervisor, programs: ReadonlyMap<stri
     crashReports(supervisor, view, programs.get(formatInstanceId(view.id)), 0).filter((one) => one.isRepeating)
       .map(({ instance, sidecar, reason }): KnownFinding => {
         const subject = sidecar === undefined ? instance : `${instance}'s sidecar ${sidecar}`;
-        return {
-          code: "keeps-crashing",
-          service: view.id.service,
-          subject,
-          text: `${subject} keeps crashing: ${reason}`,
-        };
+        const text = `${subject} keeps crashing: ${reason}`;
+        return { code: "keeps-crashing", service: view.id.service, subject, text };
       })
   );
 }

@@ -14,5 +14,5 @@ export { askGatewayListener, askGatewayRequests } from "./gateway_requests.ts";
 export { findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "./hung_disk_watch.ts";
 export { VerificationService } from "./verification_service.ts";
 export { machineUsage } from "./machine_usage.ts";
-export { NodeFindings } from "./node_findings.ts";
+export { type AgentSource, NodeFindings } from "./node_findings.ts";
 export { assertNetworkStarts } from "./setting_findings.ts";

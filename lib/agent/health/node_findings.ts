@@ -24,8 +24,9 @@ const SEALED_MS_MAX = 750 * MS;
 const SEARCH_MS_MAX = 750 * MS;
 
 /** The agent, with the findings of its parts. */
-interface AgentSource {
+export interface AgentSource {
   status(): NodeStatus;
+  /** The findings about the network, certificates, copies of data and events. */
   findings(): Promise<KnownFinding[]>;
 }
 

@@ -29,7 +29,7 @@ export interface GatewayRequest {
  * Sends a GET request, and reads only the head of the response. It avoids `fetch`, which would send the request to a
  * proxy that the environment names. Throws DEADLINE_EXCEEDED, UNAVAILABLE, or the socket's error.
  */
-export async function visitGateway(request: GatewayRequest, timeoutMs: number = ANSWER_MS_MAX): Promise<SiteAnswer> {
+export async function visitGateway(request: GatewayRequest): Promise<SiteAnswer> {
   const { address, port, isSecure, host, path, token } = request;
   // The peer is this node's own gateway, and `cell domains` judges its certificates.
   const socket: Socket = isSecure
@@ -39,8 +39,8 @@ export async function visitGateway(request: GatewayRequest, timeoutMs: number = 
   const headers = [`Host: ${authority}`, `User-Agent: ${DEPLOY_USER_AGENT}`, "Accept: */*", "Connection: close"];
   if (token !== undefined) headers.push(`Authorization: Bearer ${token}`);
   const { promise, resolve, reject } = Promise.withResolvers<string>();
-  const late = new CellError("DEADLINE_EXCEEDED", `no answer within ${timeoutMs / SECOND} s`);
-  const timer = setTimeout(() => reject(late), timeoutMs);
+  const late = new CellError("DEADLINE_EXCEEDED", `no answer within ${ANSWER_MS_MAX / SECOND} s`);
+  const timer = setTimeout(() => reject(late), ANSWER_MS_MAX);
   let received = "";
   socket.on("error", reject);
   socket.on("close", () => resolve(received));

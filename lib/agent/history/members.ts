@@ -66,12 +66,8 @@ export class MemberChanges {
   #absent({ id, name, state, sinceMs: agoMs }: Seen, nowMs: number): KnownEntry[] {
     const wasAlive = this.#versions.has(id);
     const sinceMs = Math.round(nowMs - agoMs);
-    const absence = this.#absences.getOrInsert(id, {
-      sinceMs,
-      noticedAtMs: nowMs,
-      isOrderly: false,
-      isRecorded: false,
-    });
+    const begun = { sinceMs, noticedAtMs: nowMs, isOrderly: false, isRecorded: false };
+    const absence = this.#absences.getOrInsert(id, begun);
     absence.isOrderly = state === "left";
     const isCertain = wasAlive ? state !== "suspect" : state === "failed" && nowMs - absence.noticedAtMs >= FIND_MS_MAX;
     if (absence.isRecorded || !isCertain) return [];
@@ -80,11 +76,7 @@ export class MemberChanges {
     if (absence.isOrderly) {
       return [{ at, kind: "node-stopped", key: nodeKey("down", name), text: "shut down, or left" }];
     }
-    return [{
-      at,
-      kind: "node-lost",
-      key: nodeKey("lost", name),
-      text: wasAlive ? "stopped answering" : "is still away",
-    }];
+    const text = wasAlive ? "stopped answering" : "is still away";
+    return [{ at, kind: "node-lost", key: nodeKey("lost", name), text }];
   }
 }

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, tolerating } from "../../base/mod.ts";
+import type { Variables } from "../../fleet/artifacts/mod.ts";
 import { STAGE_VARIABLE } from "../../host/home/mod.ts";
 import {
   freeSubnet,
@@ -28,8 +29,6 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
 import { hostPathsOfPackage } from "./host_paths.ts";
-
-type Variables = Launch["env"];
 
 /** The variables of a release that the worker reads. The worker of an image gets no others. */
 const OF_WORKER: readonly string[] = [

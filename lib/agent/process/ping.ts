@@ -1,6 +1,7 @@
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type Hello, type RpcClient, type ServerStats } from "../../rpc/mod.ts";
+import type { CallCounts } from "../core/mod.ts";
 
 /** The timeout of a ping. A worker that exceeds it has a blocked event loop. */
 export const PING_MS_MAX = 5 * SECOND;
@@ -9,12 +10,7 @@ export const PING_MS_MAX = 5 * SECOND;
 export interface Pong {
   readonly hello: Hello;
   /** The call counts since the worker started. */
-  readonly counts: {
-    readonly calls: number;
-    readonly errors: number;
-    readonly inFlight: number;
-    readonly unanswered: number | undefined;
-  };
+  readonly counts: Required<CallCounts>;
 }
 
 /** Returns the call statistics of the worker at `socket`, including those by caller. Throws on a timeout. */

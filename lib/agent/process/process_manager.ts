@@ -22,12 +22,10 @@ import { makeRoomForStart } from "./disk_reserve.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { lentEnvironment, workerEnvironment } from "./worker_environment.ts";
-import { workerVariables } from "./image_sandbox.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
 import { lowerPriority } from "./priority.ts";
-import { ownPlaces, type ReleaseSandboxes } from "./release_sandboxes.ts";
+import { ownPlaces, type ReleaseSandboxes, releaseVariables } from "./release_sandboxes.ts";
 import { WorkerProcesses } from "./worker_processes.ts";
-import { prepareStage } from "./release_stage.ts";
 
 /** The one role that inherits the right to open ports below 1024. Its worker runs no code of a package. */
 const LOW_PORTS_ROLE = "gateway";
@@ -58,12 +56,8 @@ export class ProcessManager {
   readonly inProcessRoles: InProcessRoles;
 
   constructor(private readonly options: ProcessManagerOptions) {
-    const { inProcessRoles = [], log, onExit } = options;
-    this.inProcessRoles = new InProcessRoles({
-      roles: inProcessRoles,
-      log,
-      onExit: (id, status) => onExit(id, process.pid, status),
-    });
+    const { inProcessRoles: roles = [], log, onExit } = options;
+    this.inProcessRoles = new InProcessRoles({ roles, log, onExit: (id, status) => onExit(id, process.pid, status) });
   }
 
   get size(): number {
@@ -154,12 +148,7 @@ export class ProcessManager {
     const cwd = dataDirectory(id.service);
     const isRole = roleOf(code.package) !== undefined;
     const allocator = isRole ? QUIET_ALLOCATOR : {};
-    const own = {
-      ...allocator,
-      ...ownPlaces(id.service, plan),
-      ...workerVariables(plan, code.env),
-      ...prepareStage(id.service, code.package),
-    };
+    const own = { ...allocator, ...releaseVariables(id.service, plan, code) };
     const told = code.isHeld ? { [DELAYED_START_VARIABLE]: "1" } : {};
     const worker: Launch = {
       command: [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],

@@ -61,7 +61,8 @@ import {
 } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import { cronWarnings } from "./cron_warnings.ts";
-import { containerOrder, imageWarnings, unpackedImageOf, withContainer } from "./image_sandbox.ts";
+import { containerOrder, imageWarnings, unpackedImageOf, withContainer, workerVariables } from "./image_sandbox.ts";
+import { prepareStage } from "./release_stage.ts";
 import { ipcPartners, type RunningInstance } from "./running_sandboxes.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
@@ -348,4 +349,9 @@ function sandboxedLaunch(
 /** Returns HOME and TMPDIR for a worker that sees only its own files, since the user's folders are hidden from it. */
 export function ownPlaces(service: string, plan: SandboxPlan | undefined): Record<string, string> {
   return plan?.view === "own" && plan.level !== "none" ? { HOME: dataDirectory(service), TMPDIR: "/tmp" } : {};
+}
+
+/** The variables that the worker of an instance or a task gets for its release. Also records the release's stage. */
+export function releaseVariables(service: string, plan: SandboxPlan | undefined, code: LaunchedCode): Launch["env"] {
+  return { ...ownPlaces(service, plan), ...workerVariables(plan, code.env), ...prepareStage(service, code.package) };
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { orElse } from "../../base/mod.ts";
+import type { Variables } from "../../fleet/artifacts/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
@@ -35,11 +36,7 @@ export const INSTANCE_VARIABLE = "CELL_INSTANCE";
  * Returns a worker's environment: the inherited variables, the deployed ones (`own`), its identity, and the agent's
  * additions (`told`).
  */
-export function workerEnvironment(
-  instance: string,
-  own: { readonly [name: string]: string },
-  told: { readonly [name: string]: string } = {},
-): Record<string, string> {
+export function workerEnvironment(instance: string, own: Variables, told: Variables = {}): Record<string, string> {
   const passedOn = Object.entries(process.env).filter(([name]) =>
     PASSED_ON.has(name) || name.startsWith("LC_") || name === TRACES_VARIABLE || name === DEV_VARIABLE ||
     TRACE_SETTING.test(name)
@@ -58,11 +55,7 @@ export function workerEnvironment(
 }
 
 /** Returns the environment of a lent worker. It has nothing of the agent's, and of the `deployed` only the origin. */
-export function lentEnvironment(
-  instance: string,
-  deployed: { readonly [name: string]: string },
-  told: { readonly [name: string]: string },
-): Record<string, string> {
+export function lentEnvironment(instance: string, deployed: Variables, told: Variables): Record<string, string> {
   const origin = { [INSTALLED_VARIABLE]: deployed[INSTALLED_VARIABLE]! };
   return { ...origin, CELL_HOME: home(), [INSTANCE_VARIABLE]: instance, ...told };
 }

@@ -91,13 +91,8 @@ export class WorkerProcesses {
   /** Records the sandbox for a later agent. */
   store(): void {
     const { plan, launcher } = this;
-    if (plan === undefined) return;
-    storeSandbox({
-      plan,
-      launcher,
-      ...this.#worker && { worker: this.#worker },
-      ...this.#init && { init: this.#init },
-    });
+    const known = { ...this.#worker && { worker: this.#worker }, ...this.#init && { init: this.#init } };
+    if (plan !== undefined) storeSandbox({ plan, launcher, ...known });
   }
 
   /**
@@ -191,14 +186,10 @@ export class WorkerProcesses {
     withdrawName(formatInstanceId(this.id), this.pid);
     this.watchLog();
     this.#log?.close();
-    if (this.isConfined) {
-      forwardFinalCounters(this.plan!.ownFolder, {
-        service: this.id.service,
-        instance: this.plan!.instance,
-        pid: this.pid,
-      });
-    }
-    if (this.plan !== undefined) removeSandbox(this.plan.ownFolder);
+    if (this.plan === undefined) return;
+    const { ownFolder, instance } = this.plan;
+    if (this.isConfined) forwardFinalCounters(ownFolder, { service: this.id.service, instance, pid: this.pid });
+    removeSandbox(ownFolder);
   }
 }
 

@@ -3,6 +3,7 @@ import { type DeployChange, type DeployPreview, UNKNOWN_VALUE } from "../../serv
 import { orElse, parseBoolean } from "../../base/mod.ts";
 import {
   dataSettings,
+  type PackageManifest,
   packageManifest,
   pinnedText,
   programSettings,
@@ -17,15 +18,12 @@ import type { ReleaseCode, ReleaseMarks } from "../../state/mod.ts";
 /** The placeholder that is shown instead of a variable's value. */
 const HIDDEN = "(hidden)";
 
+const COMPARED = ["isPublic", "settings", "allow", "routing", "capsid", "image", "sidecarImages", "variables"] as const;
+
 /** The part of a package's manifest that a preview compares. */
-export type ComparedManifest =
-  & Partial<
-    Pick<
-      ReturnType<typeof packageManifest>,
-      "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image" | "sidecarImages" | "variables"
-    >
-  >
-  & { readonly writable?: string[] };
+export interface ComparedManifest extends Partial<Pick<PackageManifest, typeof COMPARED[number]>> {
+  readonly writable?: string[];
+}
 
 /** A service before or after a deploy. */
 export interface ServiceDescription extends Omit<ReleaseCode, "species"> {
@@ -51,18 +49,8 @@ export interface PreviewNotes {
 export function comparedManifest(sha256: string): ComparedManifest | undefined {
   const manifest = orElse(() => packageManifest(sha256), undefined);
   if (manifest === undefined) return undefined;
-  const { isPublic, settings, allow, routing, capsid, image, sidecarImages, variables, tree } = manifest;
-  return {
-    ...isPublic && { isPublic },
-    ...settings && { settings },
-    ...allow && { allow },
-    ...routing && { routing },
-    ...capsid && { capsid },
-    ...image && { image },
-    ...sidecarImages && { sidecarImages },
-    ...variables && { variables },
-    ...tree?.declared && { writable: tree.declared.toSorted() },
-  };
+  const compared = Object.fromEntries(COMPARED.filter((key) => manifest[key]).map((key) => [key, manifest[key]]));
+  return { ...compared, ...manifest.tree?.declared && { writable: manifest.tree.declared.toSorted() } };
 }
 
 /** The preview of a deploy. `before` is undefined for a new service. */

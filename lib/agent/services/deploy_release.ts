@@ -79,8 +79,7 @@ export async function deploy(
   const { service } = request;
   const { store, supervisor } = local;
   await waitForSecretsTrial(supervisor, service);
-  const { env } = await variablesFor(request, code, local);
-  const { before, plan, sandboxWarnings } = await checkedPlan({ ...request, ...env && { env } }, code, local);
+  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, local);
   const release = storePlan(store, request, code, plan, before);
   if (before === undefined && plan.marks.sealed !== undefined) local.sealed.endWaiting(service);
   // Reload even if nothing has changed, to clear the failure of the previous deploy.
@@ -93,7 +92,7 @@ export async function deploy(
     release,
     action: plan.action,
     species: code.species,
-    ...sandboxWarnings.length > 0 && { sandboxWarnings: [...sandboxWarnings] },
+    ...sandboxWarnings.length > 0 && { sandboxWarnings },
   };
 }
 
@@ -103,24 +102,19 @@ export async function previewDeploy(
   code: Code,
   local: LocalServices,
 ): Promise<DeployPreview> {
-  const { env: merged, warnings } = await variablesFor(request, code, local);
-  const { before, plan, sandboxWarnings } = await checkedPlan(
-    { ...request, ...merged && { env: merged } },
-    code,
-    local,
-  );
+  const { before, plan, variables, sandboxWarnings } = await checkedPlan(request, code, local);
   const { service } = request;
   const variablesOf = (release?: StoredRelease) => release && local.sealed.variablesOf(service, release);
   const [env = {}, untried = {}] = await Promise.all([variablesOf(plan.tried), variablesOf(plan.previous)]);
   const previous = before && plan.previous && { ...plan.previous, env, settings: before };
-  const preview = previewOf(service, previous, { ...plan, env: merged ?? env, package: code.sha256 }, {
+  const preview = previewOf(service, previous, { ...plan, env: variables.env ?? env, package: code.sha256 }, {
     secrets: await local.sealed.secretNames(service, plan.marks.sealed),
     dropsUntried: request.env === undefined && !Bun.deepEquals(env, untried),
   });
   return {
     ...preview,
-    warnings: [...preview.warnings ?? [], ...warnings],
-    sandboxWarnings: [...sandboxWarnings],
+    warnings: [...preview.warnings ?? [], ...variables.warnings],
+    sandboxWarnings,
     isDown: local.supervisor.core.service(service)?.state === "down",
   };
 }
@@ -131,11 +125,11 @@ async function variablesFor(request: ReleaseRequest, code: Code, local: LocalSer
   return variablesOfRequest(request, { env, lines: tried && comparedManifest(tried.package)?.variables });
 }
 
-async function checkedPlan(
-  request: ReleaseRequest,
-  code: Code,
-  { supervisor, sealed, sites }: LocalServices,
-): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
+/** Merges the variables, plans the deploy, and throws if it may not go ahead. It stores no release. */
+async function checkedPlan(given: ReleaseRequest, code: Code, local: LocalServices) {
+  const { supervisor, sealed, sites } = local;
+  const variables = await variablesFor(given, code, local);
+  const request = { ...given, ...variables.env && { env: variables.env } };
   const { service } = request;
   await assertMayStart(request);
   // Skip the compatibility check if the service has never answered a call, since it has no callers to break.
@@ -154,7 +148,7 @@ async function checkedPlan(
   // Look for the program only if there are no encrypted variables, which may set a different PATH.
   if (plan.marks.sealed === undefined) assertHasProgram(packageManifest(code.sha256), plan.env);
   if (!request.force) assertKeepsFiles(request, plan.previous?.package, plan.action === "swapping");
-  await sites.assertFree(service, code.sha256, plan.marks.origin, []);
+  await sites.assertFree(service, code.sha256, plan.marks.origin);
   const sandboxWarnings = supervisor.sandboxes?.admit(service, { package: code.sha256, marks: plan.marks })?.warnings ??
     [];
   const { rules, maxReplicas } = plan.settings;
@@ -168,7 +162,7 @@ async function checkedPlan(
     keptOrigin: plan.marks.origin,
     isNetworkOff: localAgent().state() === "offline",
   });
-  return { before, plan, sandboxWarnings: [...sandboxWarnings, ...overlap, ...idle] };
+  return { before, plan, variables, sandboxWarnings: [...sandboxWarnings, ...overlap, ...idle] };
 }
 
 /** Throws if this node lacks a path of a package, or if a `cell run` process has the service's name. */

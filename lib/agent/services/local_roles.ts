@@ -53,7 +53,8 @@ export class LocalRoles {
     if (role !== undefined) {
       if (this.#table === undefined) {
         const advice = "End it with cell down, and start one that plays roles with cell up.";
-        throw refused(service, `the agent of this node was started as a worker and plays no roles. ${advice}`);
+        const why = "the agent of this node was started as a worker and plays no roles";
+        throw notStartedError("FAILED_PRECONDITION", `deploying ${service}: ${why}. ${advice}`);
       }
       findRole(this.#table, role);
     }
@@ -64,14 +65,10 @@ export class LocalRoles {
     const owner = held === undefined
       ? `a service that was deployed from ${packageManifest(newest.package).entry}`
       : `the role ${held}`;
-    throw new CellError(
-      "ALREADY_EXISTS",
-      `deploying ${
-        role === undefined ? service : `the role ${role}`
-      }: ${owner} has the name ${service} here and keeps it. ` +
-        "Choose another one with --name.",
-      { data: { service } },
-    );
+    const what = role === undefined ? service : `the role ${role}`;
+    const message =
+      `deploying ${what}: ${owner} has the name ${service} here and keeps it. Choose another one with --name.`;
+    throw new CellError("ALREADY_EXISTS", message, { data: { service } });
   }
 
   /**
@@ -129,8 +126,4 @@ function runsThisProgram(pid: number): boolean {
     [],
   );
   return own !== undefined && (other === undefined || (own.ino === other.ino && own.dev === other.dev));
-}
-
-function refused(service: string, why: string): CellError {
-  return notStartedError("FAILED_PRECONDITION", `deploying ${service}: ${why}`);
 }

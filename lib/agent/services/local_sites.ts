@@ -92,12 +92,8 @@ export class LocalSites {
     if (taken === undefined) return;
     const owner = owners.rivalOf(taken);
     const kind = portOf(taken) === undefined ? "host or path" : "port";
-    throw notStartedError(
-      "ALREADY_EXISTS",
-      `deploying ${service}: ${
-        siteText(taken)
-      } belongs to ${owner}. Choose another ${kind}, or deploy ${owner} without it first.`,
-    );
+    const advice = `Choose another ${kind}, or deploy ${owner} without it first.`;
+    throw notStartedError("ALREADY_EXISTS", `deploying ${service}: ${siteText(taken)} belongs to ${owner}. ${advice}`);
   }
 }
 

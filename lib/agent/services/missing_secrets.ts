@@ -28,9 +28,8 @@ export async function missingSecrets(
   if (unset.size === 0) return [];
   const variables = await sealed.variablesOf(service, release);
   return [...unset].filter((name) => !Object.hasOwn(variables, name)).map((name) => {
-    const command = `cell secret set ${plainName(service, stage?.name)} ${name}${
-      stage ? ` --stage ${stage.name}` : ""
-    }`;
+    const option = stage ? ` --stage ${stage.name}` : "";
+    const command = `cell secret set ${plainName(service, stage?.name)} ${name}${option}`;
     return { name, text: `its cell.toml requires the secret ${name}, which is not set. Set it: ${command}` };
   });
 }

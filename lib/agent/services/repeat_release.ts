@@ -109,9 +109,8 @@ export function earlierRelease(service: StoredService, to: number | undefined): 
   const missing = to === undefined
     ? `no release before the one that runs, with other code or variables${isBeside ? " and the same types" : ""}`
     : `no release ${to}`;
-  const known = `${history.length === 1 ? "only release" : "the releases"} ${
-    history.map((one) => one.number).join(", ")
-  }`;
+  const numbers = history.map((one) => one.number).join(", ");
+  const known = `${history.length === 1 ? "only release" : "the releases"} ${numbers}`;
   const advice = `The node remembers ${known}. See cell history ${service.name}`;
   throw notStartedError("NOT_FOUND", `rolling ${service.name} back: there is ${missing}. ${advice}`);
 }
@@ -152,6 +151,6 @@ function find(local: LocalServices, name: string): StoredService {
   const { deployed } = local.supervisor;
   local.assertOpen(`changing ${name}`);
   const service = deployed.get(name);
-  if (service === undefined) throw unknownServiceError(`changing ${name}: `, name, deployed, "");
+  if (service === undefined) throw unknownServiceError(`changing ${name}: `, name, deployed);
   return service;
 }

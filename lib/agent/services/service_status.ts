@@ -1,15 +1,12 @@
 import { endingIn } from "../../base/mod.ts";
-import type { InstanceLoad, InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
+import type { InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView, ServiceView } from "../core/mod.ts";
 import { headlineOf, programReason } from "../crash_log/mod.ts";
 import type { StoredService } from "../../state/mod.ts";
 
 /** The fields of an instance's status that do not come from the core. */
-export interface InstanceFacts {
-  readonly load: InstanceLoad | null;
-  readonly uptimeMs: number | null;
-}
+type InstanceFacts = Pick<InstanceStatus, "load" | "uptimeMs">;
 
 /** One instance, as callers of the agent see it. */
 export function instanceStatus(view: InstanceView, facts: InstanceFacts): InstanceStatus {

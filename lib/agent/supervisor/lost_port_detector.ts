@@ -57,8 +57,7 @@ export class LostPortDetector {
       other.state !== "draining" && other.release >= (leaving?.release ?? Infinity)
     );
     if (leaving === undefined || !hasSuccessor) return;
-    const known = this.#changes.get(service);
-    const change = known?.lost === undefined && known !== undefined ? known : begin([], 0);
+    const change = this.isUndecided(service) ? this.#changes.get(service)! : begin([], 0);
     change.processesMax = Math.max(change.processesMax, countProcesses(leaving));
     for (const { port } of heldPorts([leaving])) change.before.add(port);
     this.#changes.set(service, change);
@@ -180,10 +179,8 @@ function complainsOf(ports: readonly number[], instance: string): boolean {
 }
 
 function restartMessage(ports: readonly number[]): string {
-  return `${
-    nameOf(ports)
-  } was taken when the new instance began beside the old one. The service is replaced once more, and ` +
-    "from now on a new instance begins after the end of the old one";
+  return `${nameOf(ports)} was taken when the new instance began beside the old one. The service is replaced once ` +
+    "more, and from now on a new instance begins after the end of the old one";
 }
 
 function nameOf(ports: readonly number[]): string {

@@ -1,7 +1,7 @@
 import type { InstanceLoad } from "../../service/agent_api/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceId, InstanceView } from "../core/mod.ts";
-import { processEntry } from "../process/mod.ts";
+import { processEntry } from "../../host/sys/mod.ts";
 
 /** Tracks the load and uptime of workers for status replies. The supervisor's state machine does not need them. */
 export class WorkerStats {

@@ -82,7 +82,7 @@ export class ExecService implements ExecApi {
 
   #releaseOf(service: string): StoredRelease {
     const release = this.deployed.get(service)?.releases.findLast(({ role }) => role === "active");
-    if (release === undefined) throw unknownServiceError("", service, this.deployed, "");
+    if (release === undefined) throw unknownServiceError("", service, this.deployed);
     if (roleOf(release.package) === undefined) return release;
     throw new CellError("FAILED_PRECONDITION", `${service} is a part of Cell, and runs no commands`);
   }

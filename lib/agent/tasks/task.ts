@@ -19,12 +19,10 @@ import {
   killGroup,
   lowerPriority,
   makeExpendable,
-  ownPlaces,
-  prepareStage,
   type ReleaseSandboxes,
+  releaseVariables,
   type RunningInstance,
   workerEnvironment,
-  workerVariables,
 } from "../process/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 import { type CallFilters, ioUringAdvice } from "../../worker/mod.ts";
@@ -102,11 +100,7 @@ export class Task implements AsyncDisposable {
     this.hasTerminal = asked.terminal !== undefined && !(plan?.level === "landlock" && plan.view === "own");
     const terminal = this.hasTerminal ? asked.terminal : undefined;
     const order: TaskOrder = { ...asked, terminal, service, package: code.package, controlFile };
-    const own = {
-      ...ownPlaces(service, plan),
-      ...workerVariables(plan, code.env),
-      ...prepareStage(service, code.package),
-    };
+    const own = releaseVariables(service, plan, code);
     const runner: Launch = {
       command: [...workerCommand, "--task"],
       env: workerEnvironment(instance, own, { [TASK_VARIABLE]: JSON.stringify(order) }),

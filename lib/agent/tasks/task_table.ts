@@ -138,7 +138,6 @@ export class Tasks {
     }
   }
 
-  /** Returns a free instance number from the top of the range, which workers never reach. */
   #launch(id: InstanceId, code: ReleaseCode, asked: TaskCommand): Task {
     try {
       return new Task(id, code, asked, this.options);
@@ -151,6 +150,7 @@ export class Tasks {
     }
   }
 
+  /** Returns a free instance number from the top of the range, which workers never reach. */
   #freeNumber(service: string): number {
     for (let number = INSTANCE_NUMBER_MAX - COMMANDS_MAX; number < INSTANCE_NUMBER_MAX; number++) {
       if (!this.#running.values().some(({ id }) => id.service === service && id.number === number)) return number;

@@ -99,11 +99,8 @@ export class Autoscaler {
     const share = shares[place] ?? 0;
     const extra = this.#extra = share - (members[place]?.base ?? 0);
     const record = nextRecord(this.#record, { ...own, extra, wanted: share === 0 ? 0 : count }, policy);
-    const isDue = this.#resends.isDue(
-      isMeeting || record !== this.#record,
-      demands.some(({ isAsking }) => isAsking),
-      now,
-    );
+    const isAskedFor = demands.some(({ isAsking }) => isAsking);
+    const isDue = this.#resends.isDue(isMeeting || record !== this.#record, isAskedFor, now);
     this.#record = record;
     this.#tolerated = Math.max(0, total - count);
     const unplaced = total - sumOf(shares, (one) => one);

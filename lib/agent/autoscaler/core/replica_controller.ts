@@ -77,12 +77,8 @@ export class ReplicaController {
     this.follow(count, decision.count, now);
     if (isByMemory && isOver && decision.count > count) this.#memory.onGrown(memory, serving, now);
     if (decision.reason !== undefined || !isOver || !this.#memory.isFutile) return decision;
-    return {
-      count,
-      reason: `${
-        memory!.text
-      }, but more instances have not lowered that: each instance uses that much regardless of its load`,
-    };
+    const why = "more instances have not lowered that: each instance uses that much regardless of its load";
+    return { count, reason: `${memory!.text}, but ${why}` };
   }
 
   /** Records a change of the count for the rate limits. An increase also starts the cooldown. */
@@ -112,12 +108,8 @@ export class ReplicaController {
     const next = Math.min(wanted, max, Math.max(2 * base, base + STEP_INSTANCES));
     if (next <= count || (!isShort && now - this.#grownAt < STEP_MS)) return stay("it has just grown");
     if (!isShort || count === this.#shrunkTo) {
-      this.#tooFew = {
-        count,
-        load: clusterDemand.load,
-        rps: isShort ? 0 : clusterDemand.rps,
-        until: now + TOO_FEW_MEMORY_MS,
-      };
+      const { load, rps } = clusterDemand;
+      this.#tooFew = { count, load, rps: isShort ? 0 : rps, until: now + TOO_FEW_MEMORY_MS };
     }
     const limit = next === wanted ? "" : `, which asks for ${wanted}`;
     return { count: next, reason: `${cause}${limit}${clusterDemand.alarm >= ALARM_FACTOR * count ? " (alarm)" : ""}` };
