@@ -105,7 +105,7 @@ test("up says node and pid, and says so again; a second agent says who holds the
 test("deploy tells how far it is on stderr, and its answer on stdout to a program", async () => {
   using held = hold();
   const deployed = machine.start(["deploy", "hello.ts", "-i", "2"]);
-  await deployed.until(() => deployed.stderr.includes("hello: starting, 0 of 2 up"), "how far it is");
+  await deployed.until(() => deployed.stderr.includes("hello: 0 of 2 up, starting"), "how far it is");
   held[Symbol.dispose]();
   expect([await deployed.exited(), deployed.stdout]).toEqual([0, ""]);
   expect(deployed.stderr).toContain("building hello.ts");
@@ -169,11 +169,11 @@ test("logs show what is printed, with time and instance, of all instances or one
 test("on a terminal progress rewrites one line, a table fits, and a log cannot steer", async () => {
   using held = hold();
   await using scale = new PtyCommand(machine, ["scale", "hello", "3"]);
-  await scale.shows("hello: starting, 2 of 3 up");
+  await scale.shows("hello: 2 of 3 up, starting");
   held[Symbol.dispose]();
   expect(await scale.exited()).toBe(0);
   await scale.shows("hello: 3 instances");
-  expect(scale.sent).toMatch(/^\r\p{Cc}\[Khello: starting, /u);
+  expect(scale.sent).toMatch(/^\r\p{Cc}\[Khello: \d of 3 up/u);
   expect(scale.sent.split("\n").length).toBe(2);
   await machine.cell(["scale", "hello", "2"]);
 
@@ -196,7 +196,7 @@ test("on a terminal progress rewrites one line, a table fits, and a log cannot s
 test("completion offers what is deployed, and counts around what runs", async () => {
   const offered = async (...words: string[]) =>
     (await machine.cell(["__complete", "fish", ...words])).stdout.replaceAll("\0", "\n");
-  expect(await offered("scale", "")).toBe("words\nhello\tup, 2 wanted\n");
+  expect(await offered("scale", "")).toBe("words\nhello\t2 of 2 up\n");
   expect(await offered("scale", "hello", "")).toBe("words\n0\n1\n2\tas it is\n3\n4\n");
   expect(await offered("logs", "n")).toBe("words\nnucleus\tthe agent\n");
   expect(await offered("restart", "")).toContain("nucleus\tthe agent\n");
@@ -208,7 +208,7 @@ test("a new version takes over; one that breaks callers or does not start change
   machine.write("new.ts", source.replace("Hello, ", "Welcome, "));
   const swapped = await machine.cell(["swap", "hello", "new.ts", "--observe", "0s"]);
   expect(swapped).toMatchObject({ exit: 0, stdout: "" });
-  expect(swapped.stderr).toContain("hello: release 2 takes over");
+  expect(swapped.stderr).toContain("hello: release 2 rolls out");
   expect((await machine.cell(["call", "hello", "greet", "name=x"])).stdout).toContain("Welcome");
 
   machine.write("breaking.ts", source.replace("{ name: string }", "{ name: number }"));

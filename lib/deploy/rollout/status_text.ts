@@ -45,7 +45,8 @@ export function answeringNodes({ holders }: KeptService): string[] {
 export function progressCountText(kept: KeptService): string {
   if (!kept.isRollingOut || kept.isStopped) return `${kept.up} of ${kept.wanted} up`;
   const chosen = kept.holders.filter(({ wanted }) => wanted > 0);
-  return `rolling out release ${kept.release}, ${nodesIn(kept, "up").length} of ${chosen.length} nodes done`;
+  const done = chosen.length === 1 ? "" : `, ${nodesIn(kept, "up").length} of ${chosen.length} nodes done`;
+  return `rolling out release ${kept.release}${done}`;
 }
 
 /** The end of a line of progress: `, starting on bob and cid`. */

@@ -25,8 +25,10 @@ export function beforeReleaseTurn(
   // A release that only changes secrets does not run the `before_release` hook again, unless the release that it
   // replaces has the same code and was still on trial.
   const isFirstPinned = isPinned(size) && releases.length === 1;
+  // Such a first release stays although its hook has failed, as it does without the secret that is now set.
+  const hasNeverPassed = releases[1]?.id === local?.active && local?.awaitingBeforeRelease?.includes(local.active);
   const isNew = (release === trial || isFirstPinned) && size.hasBeforeRelease && !plan.isRollback &&
-    (release.again === 0 || release.package !== releases[1]?.package);
+    (release.again === 0 || release.package !== releases[1]?.package || hasNeverPassed === true);
   const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
   if (!isNew && !isPending && runners.length === 0 && !isOwed(plan, release)) return undefined;
   if (!isPending && [local?.active, local?.candidate].includes(release.id)) return "done";

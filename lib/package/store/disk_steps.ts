@@ -1,5 +1,4 @@
 import { fsync, fsyncSync, openSync, rm, rmSync } from "node:fs";
-import { promisify } from "node:util";
 import { periodicYield } from "../../base/mod.ts";
 import { flushDriveCache, ownedFile } from "../../host/sys/mod.ts";
 
@@ -31,7 +30,7 @@ export function flush(path: string, { isLast }: { readonly isLast: boolean }): D
     inBackground: async () => {
       const fd = openSync(path, "r");
       using _ = ownedFile(fd);
-      await promisify(fsync)(fd);
+      await untilCalledBack((done) => fsync(fd, done));
       if (isLast) flushDriveCache(fd);
     },
   };
@@ -55,7 +54,10 @@ export function flushFileSystem(path: string): DiskWait {
 /** Returns the operation that removes a folder recursively, if it exists. */
 export function removal(path: string): DiskWait {
   const options = { recursive: true, force: true };
-  return { blocking: () => rmSync(path, options), inBackground: () => promisify(rm)(path, options) };
+  return {
+    blocking: () => rmSync(path, options),
+    inBackground: () => untilCalledBack((done) => rm(path, options, done)),
+  };
 }
 
 /** Runs all steps synchronously. */
@@ -86,4 +88,9 @@ export async function inTurns<T>(steps: DiskSteps<T>): Promise<T> {
     }
     next = steps.next();
   }
+}
+
+/** Promisifies a callback. It avoids importing node:fs/promises, which every worker would then keep in memory. */
+function untilCalledBack(begin: (done: (error: Error | null) => void) => void): Promise<void> {
+  return new Promise((resolve, reject) => begin((error) => error ? reject(error) : resolve()));
 }

@@ -1,5 +1,5 @@
 import { didYouMean, jsonText, parseSizeBytes } from "../../base/mod.ts";
-import { CRON_EVENT, type Handling, type Level, LEVELS, RETRIES } from "./service_events.ts";
+import { CRON_EVENT, EVENT_NAME, type Handling, type Level, LEVELS, RETRIES } from "./service_events.ts";
 
 /** The options of `method(options, fn)`, as users write them. `sdk/cell.d.ts` describes each. */
 export interface WrittenOptions {
@@ -28,8 +28,6 @@ export interface OptionProblem {
   example: string;
 }
 
-/** Matches a valid event name, which is a single word in a shell, a table or a log. */
-export const EVENT_NAME = /^[A-Za-z][A-Za-z0-9._-]{0,127}$/;
 /** The rule of `EVENT_NAME`, for error messages. */
 export const EVENT_NAME_RULE = "a name of 1 to 128 letters, digits, dots, hyphens and underscores, a letter first";
 /** The maximum number of entries of `only` and `ranges`, which are sent to every node. */

@@ -1,10 +1,9 @@
 import { toCellError } from "../../base/mod.ts";
 import { fail, namesOf, parseMethod, record } from "../document/mod.ts";
 import { METHOD_NAME, METHODS_MAX } from "../types/mod.ts";
-import type { EventHandler, EventType, ServiceEvents } from "./service_events.ts";
+import { EVENT_NAME, type EventHandler, type EventType, type ServiceEvents } from "./service_events.ts";
 import {
   combinationProblems,
-  EVENT_NAME,
   EVENT_NAME_RULE,
   handlingOf,
   optionProblems,

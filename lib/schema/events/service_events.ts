@@ -1,6 +1,8 @@
 import { CellError, MINUTE, SECOND, stagedName } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
-import { EVENT_NAME } from "./handler_options.ts";
+
+/** Matches a valid event name, which is a single word in a shell, a table or a log. */
+export const EVENT_NAME = /^[A-Za-z][A-Za-z0-9._-]{0,127}$/;
 
 /** The priorities of events, from the least to the most urgent. */
 export const LEVELS = ["low", "medium", "high", "critical"] as const;
