@@ -21,7 +21,8 @@ ${then}
 export function version(): string { return "${version}"; }
 `;
 const file = (version: string, then?: string): string => machine.write(`${version}/harm.ts`, harmful(version, then));
-const starts = (): string => readFileSync(join(machine.home, "data/harm/starts"), "utf8");
+/** A release that cannot start is tried a few times. */
+const starts = (): string => readFileSync(join(machine.home, "data/harm/starts"), "utf8").replace(/(broken )+/, "$1");
 
 test("after a stop only what is deployed since runs, and a failed deploy leaves the service stopped", async () => {
   await machine.ok(["deploy", file("one")]);

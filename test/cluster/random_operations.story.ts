@@ -139,7 +139,9 @@ test("no call that may be repeated fails on another node, whatever is done to on
   const random = seededRandom(SEED);
   await using cluster = await TestCluster.start({ caller: {}, left: {}, right: {} });
   const [caller, left, right] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-  for (const node of [left, right]) await node.deploy("ledger", source("first"), ["--instances", "2"]);
+  for (const node of [left, right]) {
+    await node.deploy("ledger", source("first"), ["--instances", "2", "--on", node.name]);
+  }
   const serving = async () => new Set((await caller.discover("ledger")).map(({ node }) => node)).size;
   await until(async () => (await serving()) === 2, "both to be known");
   const running = caller.start(["run", caller.write("callers.ts", CALLERS)]);

@@ -56,6 +56,8 @@ test.skipIf(whyNoHomeStage() !== undefined)(
     const vps = stage.node("vps");
     const ann = stage.node("ann");
     ann.write("cell.toml", '[cell]\ndrain_timeout = "1m"\n[cell.http]\n');
+    // A sandboxed service does not pass as a visitor of the gateway.
+    vps.write("cell.toml", '[cell.capsid]\nsandbox = "off"\n');
     await Promise.all([
       ann.deploy("shop", SHOP),
       vps.deploy("visitor", VISITOR),

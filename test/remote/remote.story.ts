@@ -114,7 +114,7 @@ describe.skipIf(lacksSsh())("--remote", () => {
     const macProgram = Buffer.concat([Buffer.from("cffaedfe0c000001", "hex"), Buffer.alloc(256)]);
     writeFileSync(join(laptop.folder, "tool/tool"), macProgram, { mode: 0o755 });
     const { exit, stderr } = await laptop.cell(["deploy", "tool"], { env });
-    expect([exit, stderr]).toEqual([1, expect.stringContaining("is a program for darwin-arm64")]);
+    expect([exit, stderr]).toEqual([1, expect.stringContaining("the program is for darwin-arm64")]);
   });
 
   test("a terminal has colours, keys, Ctrl-C and a hidden prompt", async () => {

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { OutcomeError } from "../../base/mod.ts";
 import { readArchive } from "../../package/mod.ts";
 import type { DeployAnswer, InstallRequest, NamedRelease } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
@@ -33,7 +33,7 @@ export async function rollOut(
       (await terms.deploy(agent, stage))?.forEach((answer, index) => answers.set(stage[index]!, answer));
     } catch (error) {
       const names = new Set(stages.flat().map(({ name }) => name));
-      const isRefusal = !(error instanceof CellError && error.code === "ABORTED");
+      const isRefusal = !(error instanceof OutcomeError);
       if (names.size === 1 || (isRefusal && answers.size === 0)) throw error;
       const earlier = [...answers].filter(([, { action }]) => action !== "unchanged").map(([request]) => request);
       // Ignore a failure of this query, so that it does not hide the roll-out's error.

@@ -85,7 +85,11 @@ export class OutlierDetector<T extends TrackedInstance> {
   }
 
   #judgedOf(instance: T): Judged {
-    return this.#judged.getOrInsert(instance, { successes: 0, failures: 0, samples: 0, logSum: 0, wasSlow: false });
+    let judged = this.#judged.get(instance);
+    if (judged === undefined) {
+      this.#judged.set(instance, judged = { successes: 0, failures: 0, samples: 0, logSum: 0, wasSlow: false });
+    }
+    return judged;
   }
 }
 

@@ -116,8 +116,12 @@ export class Connector {
   }
 
   #dial(endpoint: Endpoint, purpose: "call" | "spread"): Promise<PooledConnection> {
-    const connect = () => this.#connect(endpoint, purpose).finally(() => this.#dialing.delete(endpoint.id));
-    return this.#dialing.getOrInsertComputed(endpoint.id, connect);
+    let dialing = this.#dialing.get(endpoint.id);
+    if (dialing === undefined) {
+      dialing = this.#connect(endpoint, purpose).finally(() => this.#dialing.delete(endpoint.id));
+      this.#dialing.set(endpoint.id, dialing);
+    }
+    return dialing;
   }
 
   async #connect(endpoint: Endpoint, purpose: "call" | "spread"): Promise<PooledConnection> {

@@ -407,9 +407,12 @@ export class Pool {
 
   /** Searches for instances. Concurrent searches with the same scope share one request. */
   #find(reach: SearchScope): Promise<Endpoint[]> {
-    const { directory, service } = this.options;
-    const find = () => directory.find(service, reach).finally(() => this.#finding.delete(reach));
-    return this.#finding.getOrInsertComputed(reach, find);
+    let finding = this.#finding.get(reach);
+    if (finding === undefined) {
+      finding = this.options.directory.find(this.options.service, reach).finally(() => this.#finding.delete(reach));
+      this.#finding.set(reach, finding);
+    }
+    return finding;
   }
 
   #onTick(nowMs: number): void {
