@@ -2,7 +2,7 @@
 import { expect, test } from "bun:test";
 import { blockingFindings } from "../../lib/agent/upgrade/health_rules.ts";
 import { buildOverview } from "../../lib/gateway/dashboard/build_overview.ts";
-import { findingFamily } from "../../lib/gateway/metrics/metric_families.ts";
+import { findingSamples } from "../../lib/gateway/metrics/metric_families.ts";
 import { ProblemFinder } from "../../lib/gateway/notify/problems.ts";
 import { NodeReportTracker } from "../../lib/gateway/poller/mod.ts";
 import { fakeKept, fakeMember, fakeReport } from "../../lib/gateway/poller/testing/fake_node.ts";
@@ -41,7 +41,7 @@ function consequencesOf(finding: Finding, group: "state" | "kept" | "node"): obj
     json: cluster.findings.map(({ code }) => code),
     dashboard: shown.map(({ code, severity }) => `${severity} ${code}`),
     posted: new ProblemFinder().problemsOf(shown, 0).map(({ isOutage, severity }) => isOutage ? "outage" : severity),
-    metric: findingFamily([finding]).samples,
+    metric: findingSamples([finding]),
     blocksUpgrade: blockingFindings([finding], { failing: [], findings: [] }).length > 0,
   };
 }
