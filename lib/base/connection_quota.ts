@@ -1,3 +1,4 @@
+import { addCount } from "./add_count.ts";
 import { type CellError, notStartedError } from "./errors.ts";
 
 /** The limits of a `ConnectionQuota`. */
@@ -41,9 +42,7 @@ export class ConnectionQuota {
 
   #leave(node: string): void {
     this.#taken--;
-    const left = this.#byNode.get(node)! - 1;
-    if (left === 0) this.#byNode.delete(node);
-    else this.#byNode.set(node, left);
+    addCount(this.#byNode, node, -1);
   }
 }
 

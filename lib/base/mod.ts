@@ -16,7 +16,7 @@
  *     paths        `pathTimeoutMs` and `PathTimer` for every timeout between two machines; `isFar`, `RoundTripTable`
  *     stopping     `stopBudget`: the time limits of a drain, a worker, the agent and its node
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
- *     collections  `MinHeap`, `sum`
+ *     collections  `MinHeap`, `sum`, `addCount`
  *     names        the patterns of the names of services, stages and nodes; the labels of nodes, and conditions on them;
  *                  `isLocalName`
  *     randomness   `seededRandom`, `shuffle`
@@ -79,6 +79,7 @@ export { type Bounds, optionError, validateOptions } from "./validate_options.ts
 export { seededRandom } from "./seeded_random.ts";
 export { shuffle } from "./shuffle.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
+export { addCount } from "./add_count.ts";
 export { setBounded } from "./bounded_map_insert.ts";
 export { formatExactDuration } from "./format_exact_duration.ts";
 export { formatPercentage, parsePercentage } from "./parse_percentage.ts";

@@ -1,6 +1,7 @@
 /** The content of a bundle's frames, as MessagePack. The receiver checks each against its type. */
-import { GrowableBuffer, KIB, MIB } from "../base/mod.ts";
-import { compileCodec, kindsType, orNull, type Type } from "../schema/mod.ts";
+import { KIB, MIB } from "../base/mod.ts";
+import { codecOf } from "../events/mod.ts";
+import { kindsType, orNull, type Type } from "../schema/mod.ts";
 
 /** The first part of every bundle: what its sender has, and its news about the members. */
 export interface Summary {
@@ -52,15 +53,5 @@ const FIELDS: Readonly<Record<Part["kind"], Readonly<Record<string, Type>>>> = {
   package: { service: name, sha256: hash, base: orNull(hash) },
 };
 
-const CODEC = compileCodec(kindsType(FIELDS), {}, "a part of the bundle");
-
-export function encodePart(part: Part): Uint8Array {
-  const writer = new GrowableBuffer();
-  CODEC.encode(part, writer);
-  return writer.written();
-}
-
-/** Throws INVALID_ARGUMENT. */
-export function decodePart(content: Uint8Array): Part {
-  return CODEC.decode(content, 0, content.length) as Part;
-}
+/** Converts between a part and the content of a frame. Decoding throws INVALID_ARGUMENT for a malformed part. */
+export const { encode: encodePart, decode: decodePart } = codecOf<Part>(kindsType(FIELDS), "a part of the bundle");

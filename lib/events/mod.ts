@@ -35,4 +35,4 @@ export {
 export { DEAD_BY_TIME, DELAYED_TABLES, type OutgoingHead } from "./storage/mod.ts";
 export type { Placement } from "./core/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";
-export { ACKNOWLEDGEMENTS, type EventCluster, NUMBERED_EVENTS, SYNC_MESSAGE } from "./peers/mod.ts";
+export { ACKNOWLEDGEMENTS, codecOf, type EventCluster, NUMBERED_EVENTS, SYNC_MESSAGE } from "./peers/mod.ts";

@@ -135,15 +135,8 @@ export class IterativeLookup {
     this.#known.add(id + address);
     const { target } = this.request;
     const distance = (headOf(id) ^ headOf(target)) >>> 0;
-    const candidate: Candidate = {
-      id,
-      address,
-      distance,
-      isVerified: isSecureId(id, address),
-      hop,
-      path,
-      state: "new",
-    };
+    const isVerified = isSecureId(id, address);
+    const candidate: Candidate = { id, address, distance, isVerified, hop, path, state: "new" };
     this.#candidates.splice(rankIn(this.#candidates, idOf, target, id), 0, candidate);
   }
 

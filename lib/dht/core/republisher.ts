@@ -110,12 +110,8 @@ export class Republisher {
         end();
       });
     } else {
-      findPeers(
-        node,
-        kept.infoHash,
-        node.nowMs,
-        (found) => announcePeer(node, found, kept.port, node.nowMs, onWritten),
-      );
+      const { infoHash, port } = kept;
+      findPeers(node, infoHash, node.nowMs, (found) => announcePeer(node, found, port, node.nowMs, onWritten));
     }
     isUnderWay = true;
   }

@@ -136,11 +136,8 @@ export class TableRefresher {
    * has an empty table, it joins through the reply's other nodes (BEP 32).
    */
   #toldBy(address: Address, { values }: Reply): Contact[] {
-    const named = (family: 4 | 6) =>
-      contactsIn(values, family).filter((one) => mayTell(address, one.address) && this.node.admits(one.address)).slice(
-        0,
-        K,
-      );
+    const isUsable = (one: Contact) => mayTell(address, one.address) && this.node.admits(one.address);
+    const named = (family: 4 | 6) => contactsIn(values, family).filter(isUsable).slice(0, K);
     const { sibling } = this.node;
     const others = sibling?.table.size === 0 ? named(sibling.family).map((one) => one.address) : [];
     if (others.length > 0) sibling!.join(others, this.node.nowMs);

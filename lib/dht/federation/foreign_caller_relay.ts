@@ -88,9 +88,6 @@ async function* pass(
   }, { target: `the agent of node ${shortId(node)}` });
   const method = through === undefined ? "relay" : "pass";
   await using client = createClient(link, { schema: relaySchema(method) });
-  yield* client.stream(method, [...through === undefined ? [] : [node], instance, bytes]) as AsyncGenerator<
-    Uint8Array,
-    void,
-    void
-  >;
+  const args = through === undefined ? [instance, bytes] : [node, instance, bytes];
+  yield* client.stream(method, args) as AsyncGenerator<Uint8Array, void, void>;
 }

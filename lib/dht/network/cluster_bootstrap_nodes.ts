@@ -1,4 +1,4 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, ANY_HOSTS, SECOND } from "../../base/mod.ts";
 import { parseHostPort } from "../../host/home/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
@@ -11,7 +11,6 @@ import type { Stats } from "../role_api.ts";
  */
 const ASKED_MAX = 8;
 const ANSWER_MS_MAX = 2 * SECOND;
-const EVERYWHERE: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
 /** Another instance of the DHT role, on this machine or in its cluster. */
 export interface OtherRole {
@@ -40,7 +39,7 @@ export async function clusterBootstrapNodes(who: CertificateSubject): Promise<st
   return (await otherRoles(who)).filter(({ stats }) => !stats.is_read_only).flatMap(({ stats, host: reachedAt }) =>
     stats.sockets.map(({ listen }) => {
       const { host, port } = parseHostPort(listen)!;
-      return EVERYWHERE.has(host) ? `${reachedAt}:${port}` : listen;
+      return ANY_HOSTS.has(host) ? `${reachedAt}:${port}` : listen;
     })
   );
 }

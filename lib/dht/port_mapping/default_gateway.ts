@@ -11,12 +11,11 @@ const SSDP = { host: "239.255.255.250", port: 1900 };
  * means no NAT.
  */
 export function defaultGateway(): Gateway | undefined {
-  return orElse(() =>
-    gatewayIn(
-      process.platform === "linux"
-        ? readFileSync("/proc/net/route", "latin1")
-        : Bun.spawnSync(["/sbin/route", "-n", "get", "default"]).stdout.toString(),
-    ), undefined);
+  const routes = () =>
+    process.platform === "linux"
+      ? readFileSync("/proc/net/route", "latin1")
+      : Bun.spawnSync(["/sbin/route", "-n", "get", "default"]).stdout.toString();
+  return orElse(() => gatewayIn(routes()), undefined);
 }
 
 /** Parses the default gateway from Linux's routing table, or from the output of route(8) on macOS. */

@@ -114,12 +114,10 @@ function exchange(url: URL, headers: Record<string, string>, body?: string): Pro
     };
     const request = httpRequest(url, options, (response) => {
       let text = "";
-      response.setEncoding("latin1").on("error", () => resolve("")).on("end", () => resolve(text)).on(
-        "data",
-        (piece) => {
-          if ((text += piece).length > ANSWER_BYTES_MAX) request.destroy();
-        },
-      ).on("close", () => resolve(""));
+      response.setEncoding("latin1").on("data", (piece) => {
+        if ((text += piece).length > ANSWER_BYTES_MAX) request.destroy();
+      });
+      response.on("end", () => resolve(text)).on("error", () => resolve("")).on("close", () => resolve(""));
     });
     request.on("error", () => resolve("")).end(body);
   });

@@ -1,4 +1,4 @@
-import { SECOND } from "../../base/mod.ts";
+import { addCount, SECOND } from "../../base/mod.ts";
 import { keyRuleOf } from "../../schema/mod.ts";
 import type { Backlog, Job } from "./backlog.ts";
 import type { EventHost } from "./driver_interfaces.ts";
@@ -169,8 +169,8 @@ export class Dispatcher {
     }
     const ticket = ++this.#ticket;
     this.#sent.set(ticket, { job, consumer });
-    count(this.#ahead, consumer.id, 1);
-    count(backlog.sent, consumer.id, 1);
+    addCount(this.#ahead, consumer.id, 1);
+    addCount(backlog.sent, consumer.id, 1);
     this.host.request(consumer.node, {
       kind: "deliver",
       ticket,
@@ -189,18 +189,12 @@ export class Dispatcher {
   #takeBack(ticket: number): Job {
     const { job, consumer } = this.#sent.get(ticket)!;
     this.#sent.delete(ticket);
-    count(this.#ahead, consumer.id, -1);
-    count(job.backlog.sent, consumer.id, -1);
+    addCount(this.#ahead, consumer.id, -1);
+    addCount(job.backlog.sent, consumer.id, -1);
     return job;
   }
 }
 
 function slotsOf({ sent }: Backlog): number {
   return sent.values().reduce((sum, slots) => sum + slots, 0);
-}
-
-function count(counts: Map<string, number>, name: string, change: number): void {
-  const next = (counts.get(name) ?? 0) + change;
-  if (next === 0) counts.delete(name);
-  else counts.set(name, next);
 }

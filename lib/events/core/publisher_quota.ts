@@ -27,11 +27,10 @@ export class PublisherQuota {
     const eventsMax = PUBLISHER_SHARE_MAX * (WAITING_EVENTS_MAX - all.events + own.events);
     const bytesMax = PUBLISHER_SHARE_MAX * (WAITING_BYTES_MAX - all.bytes + own.bytes);
     if (own.events + 1 <= eventsMax && own.bytes + bytes <= bytesMax) return;
+    const amount = `${own.events} events of ${Math.round(own.bytes / MIB)} MiB`;
     throw new CellError(
       "RESOURCE_EXHAUSTED",
-      `${own.events} events of ${
-        Math.round(own.bytes / MIB)
-      } MiB from ${service} wait on this node. A service may fill ` +
+      `${amount} from ${service} wait on this node. A service may fill ` +
         `${PUBLISHER_SHARE_MAX * 100}% of the room that other publishers leave: see cell events`,
       { retryable: true },
     );

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError, errorCode, logFailure, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, logFailure, Notifier, SECOND, toCellError, tolerating } from "../../base/mod.ts";
 import type { EventTransport } from "../../cluster/mod.ts";
 import { readPeerEvents, type ServiceEvents } from "../../schema/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
@@ -161,12 +161,8 @@ export class HandlerSyncer {
   }
 
   #read(): readonly Declaration[] {
-    try {
-      return SYNC_MESSAGE.decode(readFileSync(this.path)).declarations;
-    } catch (error) {
-      if (errorCode(error) !== "ENOENT") this.log(`warn: reading ${this.path}: ${toCellError(error).message}`);
-      return [];
-    }
+    const read = () => SYNC_MESSAGE.decode(readFileSync(this.path)).declarations;
+    return logFailure(this.log, `warn: reading ${this.path}`, () => tolerating(["ENOENT"], read)) ?? [];
   }
 
   #save(): void {

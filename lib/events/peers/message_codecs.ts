@@ -248,8 +248,9 @@ export const QUESTIONS: {
   numbered: [NUMBERED_EVENTS, ACKNOWLEDGEMENTS],
 };
 
-function codecOf<T>(type: Type): MessageCodec<T> {
-  const codec = compileCodec(type, {}, "message");
+/** Compiles the codec of a whole message. Its errors call the message `what`. */
+export function codecOf<T>(type: Type, what = "message"): MessageCodec<T> {
+  const codec = compileCodec(type, {}, what);
   return {
     encode(value) {
       const writer = new GrowableBuffer();

@@ -12,6 +12,7 @@
 export { type EventCluster, HandlerSyncer } from "./handler_syncer.ts";
 export {
   ACKNOWLEDGEMENTS,
+  codecOf,
   type MessageCodec,
   type MovedEvent,
   type NodeCounts,

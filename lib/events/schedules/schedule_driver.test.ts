@@ -28,7 +28,7 @@ class Agent implements Disposable {
     this.driver = new ScheduleDriver(SCHEDULE, 0, {
       self: "a",
       file: fileIn(home),
-      records: { read: () => Promise.resolve({ record: this.record, swap }), clocks: () => Promise.resolve([]) },
+      records: { read: () => Promise.resolve({ record: this.record, swap }), askPeers: () => Promise.resolve([]) },
       view: () => ({ wallMs: 0, steadyMs: 0, hosts: ["a", "b"], live: ["a", "b"], isMember: () => true }),
       retries: () => 1,
       publish,

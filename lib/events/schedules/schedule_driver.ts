@@ -36,7 +36,7 @@ const SWAPS_MAX = 10;
 /** The dependencies of `ScheduleDriver`. */
 export interface DriverPorts {
   readonly self: string;
-  readonly records: Pick<SharedRecords, "read" | "clocks">;
+  readonly records: Pick<SharedRecords, "read" | "askPeers">;
   readonly file: ScheduleFile;
   view(): ScheduleView;
   /** The option `retries` of the handler. */
@@ -236,7 +236,7 @@ export class ScheduleDriver {
     let next = reviewAt(Date.now());
     let problem: string | undefined;
     if (next?.covered !== record?.covered) {
-      const clocks = await records.clocks(this.schedule.handler);
+      const clocks = await records.askPeers(this.schedule.handler);
       const agreedMs = agreedWallMs(Date.now(), clocks.map(({ wallMs }) => wallMs), record, this.schedule.sinceMs);
       next = reviewAt(agreedMs);
       const slow = clocks.find(({ wallMs }) => wallMs === agreedMs);

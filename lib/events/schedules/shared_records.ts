@@ -80,11 +80,6 @@ export class SharedRecords {
     this.file.delete(handler);
   }
 
-  /** The clocks of the other nodes that answer. */
-  clocks(handler: string): Promise<{ name: string; wallMs: number }[]> {
-    return this.#askPeers(handler);
-  }
-
   close(): void {
     this.#closings++;
     this.#store.close();
@@ -134,14 +129,13 @@ export class SharedRecords {
   }
 
   async #newestCopy(handler: string): Promise<RecordCopy | undefined> {
-    const theirs = (await this.#askPeers(handler)).map(({ copy }) => copy).filter((copy) =>
-      copy && hasValidVersion(copy)
-    );
+    const theirs = (await this.askPeers(handler)).flatMap(({ copy }) => copy && hasValidVersion(copy) ? [copy] : []);
     return [this.file.copyOf(handler), ...theirs].flatMap((copy) => copy?.handler === handler ? copy : [])
       .sort((a, b) => b.version - a.version)[0];
   }
 
-  async #askPeers(handler: string): Promise<(Questions["readSchedule"][1] & { name: string })[]> {
+  /** Asks the live nodes that keep a copy of the record for that copy and their clock. Leaves out those that do not answer. */
+  async askPeers(handler: string): Promise<(Questions["readSchedule"][1] & { name: string })[]> {
     const link = this.cluster.link();
     if (typeof link === "string") return [];
     const asking = this.#peersOf(handler).map(async (node) => {

@@ -258,9 +258,6 @@ export class EventHub implements HubParts {
 }
 
 function offeredEvents(service: string, text: string): LocalParty["events"] {
-  return attempting(
-    `offering the events of ${service}`,
-    "INVALID_ARGUMENT",
-    () => parseServiceEvents(JSON.parse(text)),
-  );
+  const parse = () => parseServiceEvents(JSON.parse(text));
+  return attempting(`offering the events of ${service}`, "INVALID_ARGUMENT", parse);
 }

@@ -65,14 +65,8 @@ export class EventsService implements EventsApi {
       const publisher = currentCall()?.caller.service;
       if (jobs.length > 0) {
         this.hub.store.assertRoomForDead();
-        await this.hub.add({
-          id,
-          publishedAtMs: this.#nextPublishedAtMs(),
-          payload,
-          jobs,
-          isRevived: false,
-          publisher,
-        });
+        const publishedAtMs = this.#nextPublishedAtMs();
+        await this.hub.add({ id, publishedAtMs, payload, jobs, isRevived: false, publisher });
       }
       return { id, handlers: jobs.map(({ handler }) => handlerParts(handler).handler) };
     } catch (thrown) {

@@ -342,21 +342,12 @@ export class BundledTable {
   }
 
   #last(direction: StreamCounts["direction"], peer: string, handler: string): number {
-    const found = this.database.query(`SELECT last FROM bundled_streams WHERE ${STREAM}`).values(
-      direction,
-      peer,
-      handler,
-    );
-    return Number(found[0]?.[0] ?? 0);
+    const query = this.database.query(`SELECT last FROM bundled_streams WHERE ${STREAM}`);
+    return Number(query.values(direction, peer, handler)[0]?.[0] ?? 0);
   }
 
   #setLast(direction: StreamCounts["direction"], peer: string, handler: string, last: number): void {
-    this.database.query("INSERT OR REPLACE INTO bundled_streams VALUES (?, ?, ?, ?, ?)").run(
-      direction,
-      peer,
-      handler,
-      last,
-      Date.now(),
-    );
+    const sql = "INSERT OR REPLACE INTO bundled_streams VALUES (?, ?, ?, ?, ?)";
+    this.database.query(sql).run(direction, peer, handler, last, Date.now());
   }
 }

@@ -64,8 +64,7 @@ export class LocalServices {
     const service = this.#services.get(key) ?? this.#serviceOf(socket, confined);
     setBounded(this.#services, key, service, CONNECTIONS_MAX);
     if (!confined.some(({ plan }) => plan.instance.startsWith(`${service}@`))) return undefined;
-    if (!this.#grants.has(service)) this.#grants.set(service, { ...EMPTY_GRANT, mayCall: () => true, caller: service });
-    return this.#grants.get(service);
+    return this.#grants.getOrInsertComputed(service, () => ({ ...EMPTY_GRANT, mayCall: () => true, caller: service }));
   }
 
   #confinedSandboxes(): readonly StoredSandbox[] {

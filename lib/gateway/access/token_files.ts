@@ -61,9 +61,7 @@ export interface TemporaryToken extends Disposable {
 export function temporaryToken(terms: Omit<TokenTerms, "rate" | "expiresAtMs">, ttlMs: number): TemporaryToken {
   const remove = ({ id }: TokenRecord): void => rmSync(tokenPath(id), { force: true });
   const nowMs = Date.now();
-  listTokens().filter(({ name, expiresAtMs }) => name === terms.name && (expiresAtMs ?? Infinity) < nowMs).forEach(
-    remove,
-  );
+  for (const old of listTokens()) if (old.name === terms.name && (old.expiresAtMs ?? Infinity) < nowMs) remove(old);
   const token = newToken();
   const expiresAtMs = nowMs + ttlMs;
   const record = storeToken(token, { ...terms, rate: TOKEN_RATE_DEFAULT, expiresAtMs });

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, parseDurationMs } from "../../base/mod.ts";
+import { CellError, MINUTE, optionError, parseDurationMs } from "../../base/mod.ts";
 import { DATACENTER } from "./service_listing.ts";
 
 /** The default wait of a blocking query, as in Consul. */
@@ -77,8 +77,5 @@ function readWait(text: string): number {
 }
 
 function wrong(name: string, expected: string, found: string): CellError {
-  return new CellError(
-    "INVALID_ARGUMENT",
-    `${name}: expected ${expected}, found ${JSON.stringify(found.slice(0, 80))}`,
-  );
+  return optionError(name, expected, JSON.stringify(found.slice(0, 80)));
 }

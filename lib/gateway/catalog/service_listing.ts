@@ -85,12 +85,8 @@ export function listingOf(state: ClusterState, { gateways, ownName, callable }: 
     ofGateways.push(gatewayEntry(node, address.port, member.isSelf ? "up" : healths.get(member.id) ?? "up"));
   }
   const self = nodes.find(({ id }) => id === state.self.id)!;
-  const usable = new Map(
-    ofGateways.filter(({ check }) => check.status === "passing").map((
-      entry,
-      place,
-    ) => [entry.node.id, { entry, place }]),
-  );
+  const passing = ofGateways.filter(({ check }) => check.status === "passing");
+  const usable = new Map(passing.map((entry, place) => [entry.node.id, { entry, place }]));
 
   const entriesOf = (service: string): Entry[] => {
     const byGateway = Map.groupBy(running.get(service) ?? [], ({ nodeId }) => usable.has(nodeId) ? nodeId : self.id);

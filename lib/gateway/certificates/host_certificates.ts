@@ -113,7 +113,6 @@ function unrenewedProblem({ host, kind, certificate, ownName }: HostCertificate,
   }
   const { notBeforeMs, notAfterMs } = certificate!;
   if (notAfterMs - nowMs > Math.min(OWN_WARNING_MS, (notAfterMs - notBeforeMs) / 3)) return undefined;
-  return `your own certificate ${nowMs > notAfterMs ? "expired" : "expires"} at ${
-    timeText(notAfterMs)
-  }. Replace it: ${command}`;
+  const ends = nowMs > notAfterMs ? "expired" : "expires";
+  return `your own certificate ${ends} at ${timeText(notAfterMs)}. Replace it: ${command}`;
 }

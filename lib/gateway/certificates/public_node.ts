@@ -149,20 +149,18 @@ export class PublicNode {
   /** See `DomainsApi.renewCertificate`. */
   async renew(host: string, recentMs?: number): Promise<void> {
     await this.exchange.run();
-    const hosts = this.#current().hosts.map((entry) => entry.host);
-    if (!hosts.includes(host)) {
-      throw new CellError("NOT_FOUND", `no service publishes ${host}.${didYouMean(host, hosts)}`);
+    const { hosts } = this.#current();
+    const entry = hosts.find((one) => one.host === host);
+    if (entry === undefined) {
+      const hint = didYouMean(host, hosts.map((one) => one.host));
+      throw new CellError("NOT_FOUND", `no service publishes ${host}.${hint}`);
     }
     const renewer = this.#renewers.get(host);
     if (renewer === undefined) {
-      const ownName = this.#current().hosts.find((entry) => entry.host === host)?.ownName;
-      const advice = ownName === undefined
+      const advice = entry.ownName === undefined
         ? "cell domains cert sets one of your own."
-        : `It has your certificate for ${ownName}, which cell domains cert replaces or removes.`;
-      throw new CellError(
-        "FAILED_PRECONDITION",
-        `Cell orders no certificate for ${host}. ${advice}`,
-      );
+        : `It has your certificate for ${entry.ownName}, which cell domains cert replaces or removes.`;
+      throw new CellError("FAILED_PRECONDITION", `Cell orders no certificate for ${host}. ${advice}`);
     }
     await renewer.force(recentMs);
   }

@@ -87,9 +87,7 @@ export class RecordExchange {
   async #exchange(gateway: PeerGateway, theirs: readonly { key: string; version: string }[]): Promise<void> {
     const versions = new Map(theirs.map(({ key, version }) => [key, version]));
     const wanted = theirs.filter((record) => this.store.lacks(record)).map(({ key }) => key);
-    const offered = this.versions().filter(({ key, version }) => version > (versions.get(key) ?? "")).map(({ key }) =>
-      key
-    );
+    const offered = this.versions().flatMap(({ key, version }) => version > (versions.get(key) ?? "") ? [key] : []);
     while (wanted.length + offered.length > 0) {
       const records = this.#textsOf(offered.splice(0, CERTIFICATE_BATCH_MAX));
       await this.store.merge(

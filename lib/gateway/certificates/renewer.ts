@@ -60,11 +60,8 @@ export class Renewer {
   /** When the next order is due, by the authority's clock. */
   get orderAtMs(): number {
     const { certificate } = this;
-    return orderTimeMs(
-      this.#attempt,
-      certificate,
-      this.#info?.serial === certificate?.serial ? this.#info?.value : undefined,
-    );
+    const info = this.#info?.serial === certificate?.serial ? this.#info?.value : undefined;
+    return orderTimeMs(this.#attempt, certificate, info);
   }
 
   /**

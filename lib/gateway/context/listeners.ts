@@ -89,11 +89,8 @@ export class Listeners {
       const address = { host: wanted.host, port: listener.port };
       this.#open.set(name, { address, listener });
       this.opened.notify();
-      this.log(
-        `${name}: ${name === "dns" ? "" : name === "public_https" ? "https://" : "http://"}${
-          formatAddress(address.host, address.port)
-        }`,
-      );
+      const scheme = name === "dns" ? "" : name === "public_https" ? "https://" : "http://";
+      this.log(`${name}: ${scheme}${formatAddress(address.host, address.port)}`);
       if (isLoopback(address.host) || name.startsWith("public_")) this.#warnings.delete(name);
       else this.#warn(name, exposure(name, address));
     } catch (error) {

@@ -1,4 +1,4 @@
-import { type CellError, didYouMean, toCellError } from "../../base/mod.ts";
+import { addCount, type CellError, didYouMean, toCellError } from "../../base/mod.ts";
 import { isServiceName, NUCLEUS } from "../../host/home/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -94,22 +94,15 @@ export class ServiceClients {
     this.#streams.set(grant, ofGrant + weight);
     const release = (): void => {
       lane.open--;
-      const left = this.#streams.get(grant)! - weight;
-      if (left === 0) this.#streams.delete(grant);
-      else this.#streams.set(grant, left);
+      addCount(this.#streams, grant, -weight);
     };
     return { client: lane.client, timeUp: lane.ending.signal, release };
   }
 
   /** Counts a request for `busy`, until the result is disposed. */
   countRequest(service: string): Disposable {
-    const add = (change: number): void => {
-      const count = (this.#requests.get(service) ?? 0) + change;
-      if (count === 0) this.#requests.delete(service);
-      else this.#requests.set(service, count);
-    };
-    add(1);
-    return { [Symbol.dispose]: () => add(-1) };
+    addCount(this.#requests, service, 1);
+    return { [Symbol.dispose]: () => addCount(this.#requests, service, -1) };
   }
 
   /** The clients that have requests or streams open. */

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { KeyedMutex, MIB, toCellError } from "../../base/mod.ts";
+import { KeyedMutex, logFailure, MIB } from "../../base/mod.ts";
 import { Envelope, SealKey } from "../../fleet/artifacts/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { readKeyFile } from "../../net/identity/mod.ts";
@@ -28,15 +28,13 @@ export class StateFile {
   read(log: (line: string) => void): SharedState {
     let state = NO_STATE;
     for (const path of this.#paths) {
-      try {
+      logFailure(log, `warn: notify: ${path} is ignored`, () => {
         const bytes = readKeyFile(path, FILE_BYTES_MAX);
-        if (bytes === undefined) continue;
+        if (bytes === undefined) return;
         const text = Envelope.decode(bytes).open(this.#key);
         if (text === undefined) throw new Error("it is damaged, or was sealed for another seal.key");
         state = mergeStates(state, JSON.parse(text) as SharedState);
-      } catch (error) {
-        log(`warn: notify: ${path} is ignored: ${toCellError(error).message}`);
-      }
+      });
     }
     this.#stored = JSON.stringify(state);
     return state;

@@ -79,10 +79,9 @@ function positionalArguments(params: readonly Param[], schemas: JsonSchemas): Js
 function itemsBody({ params }: Method, schemas: JsonSchemas): object {
   const param = params.find(({ stream }) => stream)!;
   const item = schemas.of(param.type);
+  const subject = param.doc ?? param.name;
   return {
-    description: `${
-      param.doc ?? param.name
-    }: one JSON value a line, or one array. A WebSocket at this path takes one a message.`,
+    description: `${subject}: one JSON value a line, or one array. A WebSocket at this path takes one a message.`,
     content: {
       "application/json": { schema: { type: "array", items: item } },
       "application/x-ndjson": { "x-itemSchema": item },

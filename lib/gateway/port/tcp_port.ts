@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { holdsWithin, MINUTE, Notifier } from "../../base/mod.ts";
+import { addCount, holdsWithin, MINUTE, Notifier } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { canShareListeningSockets, ListeningSocket, PLACEHOLDER_ADDRESS } from "../../host/sys/tcp_listeners/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
@@ -90,9 +90,7 @@ export class TcpPort {
   }
 
   #forget(socket: Socket, network: string): void {
-    const count = this.#countByNetwork.get(network)! - 1;
-    if (count === 0) this.#countByNetwork.delete(network);
-    else this.#countByNetwork.set(network, count);
+    addCount(this.#countByNetwork, network, -1);
     this.#sockets.delete(socket);
     this.#socketClosed.notify();
   }

@@ -54,20 +54,14 @@ export interface JoinToken {
  */
 export function formatToken({ fingerprint, secret, addresses, node }: JoinToken): string {
   if (fingerprint.length !== FINGERPRINT_BYTES || secret.length !== SECRET_BYTES) {
-    throw new CellError("INVALID_ARGUMENT", `making a token: expected ${FINGERPRINT_BYTES} and ${SECRET_BYTES} bytes`);
+    throw badTerms(`expected ${FINGERPRINT_BYTES} and ${SECRET_BYTES} bytes`);
   }
   if (addresses.length > ADDRESSES_MAX) {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `making a token: expected at most ${ADDRESSES_MAX} addresses, found ${addresses.length}`,
-    );
+    throw badTerms(`expected at most ${ADDRESSES_MAX} addresses, found ${addresses.length}`);
   }
   for (const address of addresses) {
     if (isAddress(address)) continue;
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `making a token: expected addresses HOST:PORT, found ${JSON.stringify(address.slice(0, 64))}`,
-    );
+    throw badTerms(`expected addresses HOST:PORT, found ${JSON.stringify(address.slice(0, 64))}`);
   }
   const content = Buffer.concat([
     Buffer.from(node ?? "", "hex"),
@@ -172,4 +166,9 @@ function checksumOf(bytes: Uint8Array): Buffer {
 
 function unusable(why: string): CellError {
   return new CellError("INVALID_ARGUMENT", `reading the token: ${why}`);
+}
+
+/** The error for terms from which no token can be made. */
+export function badTerms(why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `making a token: ${why}`);
 }

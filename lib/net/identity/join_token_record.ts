@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { CellError, formatExactDuration, MINUTE } from "../../base/mod.ts";
-import { formatToken, SECRET_BYTES } from "./join_token.ts";
+import { badTerms, formatToken, SECRET_BYTES } from "./join_token.ts";
 
 const ID_LABEL = "cell token id\0";
 const HASH_LABEL = "cell token secret\0";
@@ -40,13 +40,10 @@ export function createToken(
 ): { readonly text: string; readonly record: TokenRecord } {
   const { fingerprint, addresses, node, lifetimeMs, uses } = options;
   if (!(lifetimeMs >= 1000 && lifetimeMs <= TOKEN_LIFETIME_MS_MAX)) {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `making a token: expected it to last from 1 s to 30 days, found ${formatExactDuration(lifetimeMs)}`,
-    );
+    throw badTerms(`expected it to last from 1 s to 30 days, found ${formatExactDuration(lifetimeMs)}`);
   }
   if (!(Number.isInteger(uses) && uses >= 1 && uses <= TOKEN_USES_MAX)) {
-    throw new CellError("INVALID_ARGUMENT", `making a token: expected 1 to ${TOKEN_USES_MAX} uses, found ${uses}`);
+    throw badTerms(`expected 1 to ${TOKEN_USES_MAX} uses, found ${uses}`);
   }
   const secret = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
   const text = formatToken({ fingerprint, secret, addresses, node });

@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign, verify } from "node:crypto";
-import { CellError } from "../../base/mod.ts";
+import { CellError, orThrow } from "../../base/mod.ts";
 
 /** How long a raw Ed25519 public key is (RFC 8032). */
 export const PUBLIC_KEY_BYTES = 32;
@@ -29,13 +29,10 @@ export function keyPairOfSeed(seed: Uint8Array): KeyPair {
 
 /** Reads a private key from PKCS#8 PEM. Throws INVALID_ARGUMENT for anything but an Ed25519 key. */
 export function readPrivateKey(pem: string): KeyPair {
-  let key: KeyObject;
-  try {
-    key = createPrivateKey(pem);
-  } catch (error) {
-    // Omit the cause, because its message could quote the private key.
-    throw new CellError("INVALID_ARGUMENT", `reading a private key: it is not PKCS#8 PEM (${(error as Error).name})`);
-  }
+  // Omit the cause, because its message could quote the private key.
+  const explain = ({ name }: Error) =>
+    new CellError("INVALID_ARGUMENT", `reading a private key: it is not PKCS#8 PEM (${name})`);
+  const key = orThrow(() => createPrivateKey(pem), explain);
   if (key.asymmetricKeyType !== "ed25519") {
     throw new CellError("INVALID_ARGUMENT", `reading a private key: expected Ed25519, found ${key.asymmetricKeyType}`);
   }

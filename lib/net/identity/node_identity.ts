@@ -90,12 +90,8 @@ export class NodeIdentity {
    */
   async issueInstance(instance: InstanceToCertify, nowMs: number): Promise<IssuedInstance> {
     if (nowMs >= this.notAfterMs) {
-      throw new CellError(
-        "FAILED_PRECONDITION",
-        `certifying ${instance.instance}: this node's own certificate expired at ${
-          new Date(this.notAfterMs).toISOString()
-        }. ${JOIN_AGAIN_HERE}`,
-      );
+      const why = `this node's own certificate expired at ${new Date(this.notAfterMs).toISOString()}`;
+      throw new CellError("FAILED_PRECONDITION", `certifying ${instance.instance}: ${why}. ${JOIN_AGAIN_HERE}`);
     }
     const { publicKey, service } = instance;
     const notAfterMs = Math.min(nowMs + INSTANCE_LIFETIME_MS, this.notAfterMs);

@@ -22,22 +22,19 @@ export function createNodeRequest(key: KeyPair, name: string): Uint8Array {
 export function readNodeRequest(request: Uint8Array): { readonly publicKey: Uint8Array; readonly name: string } {
   const nameEnd = request.length - SIGNATURE_BYTES;
   if (nameEnd <= PUBLIC_KEY_BYTES || request.length > NODE_REQUEST_BYTES_MAX) {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `reading a node's request: expected ${
-        PUBLIC_KEY_BYTES + 1 + SIGNATURE_BYTES
-      } to ${NODE_REQUEST_BYTES_MAX} bytes, found ${request.length}`,
-    );
+    const bytesMin = PUBLIC_KEY_BYTES + 1 + SIGNATURE_BYTES;
+    throw unreadable(`expected ${bytesMin} to ${NODE_REQUEST_BYTES_MAX} bytes, found ${request.length}`);
   }
   const content = request.subarray(0, nameEnd);
   const publicKey = Uint8Array.from(content.subarray(0, PUBLIC_KEY_BYTES));
   if (!verifyRaw(publicKey, Buffer.concat([LABEL, content]), request.subarray(nameEnd))) {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      "reading a node's request: it is not signed with the key that it wants certified",
-    );
+    throw unreadable("it is not signed with the key that it wants certified");
   }
   const name = Buffer.from(content.subarray(PUBLIC_KEY_BYTES)).toString("latin1");
   assertNodeName(name);
   return { publicKey, name };
+}
+
+function unreadable(why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `reading a node's request: ${why}`);
 }

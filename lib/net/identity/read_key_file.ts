@@ -29,33 +29,16 @@ export function readKeyFile(path: string, bytesMax: number): Uint8Array | undefi
 
 /** Checks the file's type, owner, mode and size. */
 function assertSafe(path: string, found: Stats, bytesMax: number): void {
-  if (!found.isFile()) {
-    throw refusedFile(path, "FAILED_PRECONDITION", "expected a file, found something else. Move it away.");
-  }
+  if (!found.isFile()) throw unusable(path, "expected a file, found something else. Move it away.");
   const uid = effectiveUserId();
-  if (found.uid !== uid) {
-    throw refusedFile(
-      path,
-      "PERMISSION_DENIED",
-      `it belongs to user ${found.uid} and this process acts as user ${uid}.`,
-    );
-  }
+  if (found.uid !== uid) throw denied(path, `it belongs to user ${found.uid} and this process acts as user ${uid}.`);
   if ((found.mode & FORBIDDEN_BITS) !== 0) {
-    throw refusedFile(
-      path,
-      "PERMISSION_DENIED",
-      `its mode ${octal(found.mode & 0o777)} lets other users access this node's key. Expected ${
-        octal(FILE_MODE)
-      }: run chmod 600 ${path}. If ` +
-        "somebody may have read it, let this node be revoked and join again.",
-    );
+    const why = `its mode ${octal(found.mode & 0o777)} lets other users access this node's key`;
+    const advice = "If somebody may have read it, let this node be revoked and join again.";
+    throw denied(path, `${why}. Expected ${octal(FILE_MODE)}: run chmod 600 ${path}. ${advice}`);
   }
   if (found.size > bytesMax) {
-    throw refusedFile(
-      path,
-      "FAILED_PRECONDITION",
-      `expected at most ${bytesMax} bytes, found ${found.size}. Move it away.`,
-    );
+    throw unusable(path, `expected at most ${bytesMax} bytes, found ${found.size}. Move it away.`);
   }
 }
 
@@ -63,18 +46,18 @@ function unreadable(path: string, error: unknown): CellError {
   switch (errorCode(error)) {
     case "ELOOP":
     case "EMLINK":
-      return refusedFile(
-        path,
-        "FAILED_PRECONDITION",
-        "expected a file, found a symbolic link. Put the file itself there.",
-      );
+      return unusable(path, "expected a file, found a symbolic link. Put the file itself there.");
     case "EACCES":
-      return refusedFile(path, "PERMISSION_DENIED", "this user may not read it.");
+      return denied(path, "this user may not read it.");
     default:
-      return refusedFile(path, "FAILED_PRECONDITION", String(error), error);
+      return unusable(path, String(error), error);
   }
 }
 
-function refusedFile(path: string, code: "FAILED_PRECONDITION" | "PERMISSION_DENIED", why: string, cause?: unknown) {
-  return new CellError(code, `reading ${path}: ${why}`, { cause });
+function unusable(path: string, why: string, cause?: unknown): CellError {
+  return new CellError("FAILED_PRECONDITION", `reading ${path}: ${why}`, { cause });
+}
+
+function denied(path: string, why: string): CellError {
+  return new CellError("PERMISSION_DENIED", `reading ${path}: ${why}`);
 }

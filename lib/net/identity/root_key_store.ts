@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, logFailure } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { Authority } from "./authority.ts";
 import type { StoredIdentity } from "./identity_file.ts";
@@ -114,13 +114,11 @@ export class RootStore {
 
   #onListChange(): void {
     this.#isStored = false;
-    try {
+    // A demotion must take effect even if the disk is full.
+    logFailure(this.log, "error: storing the list of roots", () => {
       this.flush();
       this.#dropDemotedKey();
-    } catch (error) {
-      // A demotion must take effect even if the disk is full.
-      this.log(`error: storing the list of roots: ${toCellError(error).message}`);
-    }
+    });
     this.onChange();
   }
 

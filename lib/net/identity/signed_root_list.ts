@@ -56,10 +56,7 @@ export class SignedRootList implements KnownRoots {
   certificateOf(root: RootId): Certificate | undefined {
     if (root === this.#list.founder) return this.founder;
     const [grant] = this.#list.lineage(root);
-    if (grant === undefined) return undefined;
-    const certificate = this.#certificates.get(grant) ?? readCertificate(grant.bytes);
-    this.#certificates.set(grant, certificate);
-    return certificate;
+    return grant && this.#certificates.getOrInsertComputed(grant, () => readCertificate(grant.bytes));
   }
 
   /**

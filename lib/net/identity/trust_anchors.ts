@@ -22,10 +22,7 @@ export interface Trust {
 export function createTrust(authorityPem: string, isRevoked: (node: NodeId) => boolean = () => false): Trust {
   const [authority, ...more] = readPem(authorityPem, "CERTIFICATE");
   if (authority === undefined || more.length > 0) {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `reading the authority's certificate: expected one, found ${more.length + (authority ? 1 : 0)}`,
-    );
+    throw unusable(`expected one, found ${more.length + (authority ? 1 : 0)}`);
   }
   return trustIn(readAuthority(authority), isRevoked);
 }
@@ -42,11 +39,10 @@ export function createPinnedTrust(authorityDer: Uint8Array, fingerprint: Uint8Ar
   );
   const found = fingerprintOf(authority.publicKey);
   if (found.length !== fingerprint.length || !timingSafeEqual(found, fingerprint)) {
+    const cluster = shortId(nodeIdOf(authority.publicKey));
     throw new CellError(
       "UNAUTHENTICATED",
-      `checking the cluster's authority: the token is for another one than cluster ${
-        shortId(nodeIdOf(authority.publicKey))
-      }, which ` +
+      `checking the cluster's authority: the token is for another one than cluster ${cluster}, which ` +
         "answered. Take a token of the cluster to join; if it is the right one, the connection may be intercepted: do not join.",
     );
   }
@@ -72,12 +68,14 @@ function readAuthority(der: Uint8Array): Certificate {
   const authority = readCertificate(der);
   const { isIssuer, pathLength, keyUse } = authority;
   if (!isIssuer || pathLength === 0 || (keyUse & KeyUse.CERTIFICATE_SIGN) === 0) {
-    throw new CellError("INVALID_ARGUMENT", "reading the authority's certificate: it may not vouch for nodes");
+    throw unusable("it may not vouch for nodes");
   }
   const isSelfSigned = Buffer.compare(authority.issuer, authority.subject) === 0 &&
     verifyRaw(authority.publicKey, authority.signed, authority.signature);
-  if (!isSelfSigned) {
-    throw new CellError("INVALID_ARGUMENT", "reading the authority's certificate: it is not signed by itself");
-  }
+  if (!isSelfSigned) throw unusable("it is not signed by itself");
   return authority;
+}
+
+function unusable(why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `reading the authority's certificate: ${why}`);
 }

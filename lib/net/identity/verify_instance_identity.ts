@@ -50,13 +50,10 @@ export function verifyIdentity(
   const node = verifyNode(leaf.nodeCertificate, trust, nowMs, peer);
   const { publicKey, subject } = node.certificate;
   if (identity.node !== node.id) {
-    throw refused(
-      peer,
-      `its certificate names node ${shortId(identity.node)} and is issued by node ${
-        shortId(node.id)
-      } (${node.name}), which may speak for ` +
-        `itself only. Do not connect; look at node ${shortId(node.id)}, and revoke it if nobody can say why.`,
-    );
+    const issuer = `node ${shortId(node.id)}`;
+    const why = `its certificate names node ${shortId(identity.node)} and is issued by ${issuer} (${node.name})`;
+    const advice = `Do not connect; look at ${issuer}, and revoke it if nobody can say why.`;
+    throw refused(peer, `${why}, which may speak for itself only. ${advice}`);
   }
   const isSigned = leaf.issuerKeyId !== undefined && Buffer.compare(leaf.issuerKeyId, keyIdOf(publicKey)) === 0 &&
     Buffer.compare(leaf.issuer, subject) === 0 && verifyRaw(publicKey, leaf.signed, leaf.signature);

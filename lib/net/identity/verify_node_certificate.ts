@@ -83,24 +83,16 @@ function checkAuthority(certificate: Certificate, cluster: NodeId, what: string,
   const isSigned = Buffer.compare(certificate.issuer, authority.subject) === 0 &&
     verifyRaw(authority.publicKey, certificate.signed, certificate.signature);
   if (!isSigned) {
-    throw refused(
-      peer,
-      `${what} claims to be issued by cluster ${
-        shortId(clusterId)
-      }'s authority and is not signed by it. Do not connect.`,
-    );
+    const claimed = `cluster ${shortId(clusterId)}'s authority`;
+    throw refused(peer, `${what} claims to be issued by ${claimed} and is not signed by it. Do not connect.`);
   }
 }
 
 /** Returns the error for a certificate of another cluster. */
 export function foreign(what: string, cluster: string, trust: Trust, peer: string) {
-  return refused(
-    peer,
-    `${what} is issued by the authority of another cluster: expected ${
-      shortId(trust.clusterId)
-    }, found ${cluster}. To bring that ` +
-      `machine into this cluster, run cell join on it with a token of this one.`,
-  );
+  const found = `expected ${shortId(trust.clusterId)}, found ${cluster}`;
+  const advice = "To bring that machine into this cluster, run cell join on it with a token of this one.";
+  return refused(peer, `${what} is issued by the authority of another cluster: ${found}. ${advice}`);
 }
 
 /** A URI from a certificate, fit to be printed. */

@@ -1,4 +1,4 @@
-import { type CellError, GrowableBuffer, notStartedError } from "../../base/mod.ts";
+import { type CellError, GrowableBuffer, notStartedError, orElse } from "../../base/mod.ts";
 import { beginFrame, endFrame, GOAWAY_BYTES_MAX, HEADER_BYTES, Kind, readGoaway, writeGoaway } from "../wire/mod.ts";
 
 /**
@@ -42,22 +42,9 @@ export class AdmissionReader {
   }
 
   private refusal(bytes: Uint8Array, end: number): CellError {
-    let message: string;
-    try {
-      ({ message } = readGoaway({
-        kind: Kind.goaway,
-        flags: 0,
-        method: 0,
-        callId: 0,
-        low: 0,
-        high: 0,
-        bytes,
-        start: HEADER_BYTES,
-        end,
-      }));
-    } catch {
-      return this.strange();
-    }
+    const header = { kind: Kind.goaway, flags: 0, method: 0, callId: 0, low: 0, high: 0 };
+    const message = orElse(() => readGoaway({ ...header, bytes, start: HEADER_BYTES, end }).message, undefined);
+    if (message === undefined) return this.strange();
     return notStartedError("UNAUTHENTICATED", `connecting to ${this.server}: it refused this side: ${message}`);
   }
 

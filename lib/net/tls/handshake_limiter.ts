@@ -1,4 +1,4 @@
-import { assert, KeyedBuckets, TokenBucket } from "../../base/mod.ts";
+import { addCount, assert, KeyedBuckets, TokenBucket } from "../../base/mod.ts";
 import type { TlsLimits } from "./unauthenticated_client_limits.ts";
 import { networkOf } from "../link/mod.ts";
 
@@ -62,10 +62,8 @@ export class HandshakeLimiter {
   /** Records that an admitted client from `address` has disconnected or authenticated. */
   leave(address: string): void {
     const network = networkOf(address);
-    const inside = this.insideOf.get(network);
-    assert(inside !== undefined, "whoever leaves has been let in");
-    if (inside > 1) this.insideOf.set(network, inside - 1);
-    else this.insideOf.delete(network);
+    assert(this.insideOf.has(network), "whoever leaves has been let in");
+    addCount(this.insideOf, network, -1);
     this.insideCount--;
   }
 }

@@ -95,10 +95,8 @@ export class InboundHandshake {
     const code = (error as { code?: string } | null)?.code;
     if (leaf === undefined && error !== null && code !== NO_CERTIFICATE) return this.fail(socket, error);
     if (protocol !== PROTOCOL) {
-      return this.refuse(
-        socket,
-        refusal(address, `it does not offer ${PROTOCOL}. Is another version of cell there, or another program?`),
-      );
+      const why = `it does not offer ${PROTOCOL}. Is another version of cell there, or another program?`;
+      return this.refuse(socket, refusal(address, why));
     }
     if (leaf === undefined && owner.takesAnonymous) return this.admit(socket, { kind: "anonymous", address });
     let identity: VerifiedIdentity;

@@ -5,6 +5,7 @@ import {
   createPinnedTrust,
   type Identity,
   readCertificate,
+  shortId,
   type Trust,
 } from "../identity/mod.ts";
 import { type ByteStream, type RemotePeer, StreamLink } from "../link/mod.ts";
@@ -190,13 +191,8 @@ function checkExpected(found: Identity, expected: Expected, address: string): vo
   for (const field of ["node", "service", "instance"] as const) {
     const wanted = expected[field];
     if (wanted === undefined || wanted === found[field]) continue;
-    throw notStartedError(
-      "UNAVAILABLE",
-      `connecting to ${address}: expected ${field} ${wanted} there, found ${found.instance} of node ${
-        found.node.slice(0, 8)
-      }. ` +
-        "The known address is out of date.",
-    );
+    const why = `expected ${field} ${wanted} there, found ${found.instance} of node ${shortId(found.node)}`;
+    throw notStartedError("UNAVAILABLE", `connecting to ${address}: ${why}. The known address is out of date.`);
   }
 }
 

@@ -69,12 +69,9 @@ export function portsOf(port: number | PortRange): number[] {
   const isPort = (number: number) => Number.isInteger(number) && number >= 0 && number <= PORT_MAX;
   const isRange = isPort(from) && isPort(to) && from <= to && (typeof port === "number" || from > 0);
   if (!isRange) {
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `choosing a port: expected 0 to ${PORT_MAX}, or a range that begins at 1 or more, found ${
-        from === to ? from : `${from}-${to}`
-      }`,
-    );
+    const expected = `0 to ${PORT_MAX}, or a range that begins at 1 or more`;
+    const found = from === to ? from : `${from}-${to}`;
+    throw new CellError("INVALID_ARGUMENT", `choosing a port: expected ${expected}, found ${found}`);
   }
   return Array.from({ length: to - from + 1 }, (_, index) => from + index);
 }

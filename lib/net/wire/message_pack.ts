@@ -84,13 +84,8 @@ function readUnusual(cursor: Cursor, head: number): number {
   for (let index = 0; index < byteCount; index++) scratch.setUint8(index, cursor.byte());
   if (head === 0xca) return scratch.getFloat32(0);
   if (head === 0xcb) return scratch.getFloat64(0);
-  return byteCount === 8
-    ? Number(scratch.getBigInt64(0))
-    : byteCount === 4
-    ? scratch.getInt32(0)
-    : byteCount === 2
-    ? scratch.getInt16(0)
-    : scratch.getInt8(0);
+  // The shift keeps the sign, and drops what an earlier value has left behind these bytes.
+  return Number(scratch.getBigInt64(0) >> BigInt(64 - 8 * byteCount));
 }
 
 /** Reads the head of a map and returns how many entries follow. */

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, SECOND, setBounded } from "../../base/mod.ts";
+import { CellError, MINUTE, SECOND, setBounded, shuffle } from "../../base/mod.ts";
 import { isOpenPackage } from "../../package/mod.ts";
 import {
   authorTitle,
@@ -138,8 +138,7 @@ async function fetchTypes(author: FollowedAuthor, releases: readonly PublishedRe
 
 /** Chooses at random, so that a flood of false announcements cannot hide the same hosts every time. */
 export function someOf(addresses: readonly string[]): string[] {
-  return addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place)
-    .slice(0, ADDRESSES_MAX).map(({ address }) => address);
+  return shuffle([...addresses], Math.random).slice(0, ADDRESSES_MAX);
 }
 
 function problemOf(
@@ -177,10 +176,9 @@ function vouchedUntil(history: History, service: string, nowMs: number): Vouched
 
 /** Says why the author vouches for no host, and what to do. */
 function unvouchedProblem(history: History, service: string): string {
+  const today = new Date().toISOString().slice(0, 10);
   const why = latestVouchesOf(history, service).size === 0
     ? "its author vouches for no host"
-    : `every vouch for a host has expired or was taken back, by this machine's date ${
-      new Date().toISOString().slice(0, 10)
-    }`;
+    : `every vouch for a host has expired or was taken back, by this machine's date ${today}`;
   return `${why}. The author runs: cell registry vouch ${service} HOST-KEY --for 1y`;
 }

@@ -62,7 +62,6 @@ export function natWarning({ sockets }: Pick<Stats, "sockets">, port: number): s
   const own = Object.values(networkInterfaces()).flatMap((all) => all ?? []).map(({ address }) => address);
   const seen = sockets.flatMap(({ address }) => address?.replace(/^\[|\]?:\d+$/g, "") ?? []);
   if (seen.length === 0 || seen.some((address) => own.includes(address))) return undefined;
-  return `the DHT sees this machine at ${
-    seen[0]
-  }, behind a router. Callers reach it only if that forwards TCP port ${port}`;
+  const advice = `Callers reach it only if that forwards TCP port ${port}`;
+  return `the DHT sees this machine at ${seen[0]}, behind a router. ${advice}`;
 }

@@ -1,4 +1,4 @@
-import { answerWithin, DRAIN_GRACE_MS, stopBudget, toCellError } from "../../base/mod.ts";
+import { answerWithin, DRAIN_GRACE_MS, stopBudget, toCellError, withoutRepeats } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 
 /** An offer as the host's process gets it. */
@@ -21,7 +21,8 @@ const END_MS_MAX = stopBudget(DRAIN_GRACE_MS).bridgeMs;
 export class HostProcess {
   #child: Child | undefined;
   #sent = "[]";
-  #lastLine = "";
+  /** A process that cannot start says the same at each attempt. */
+  readonly #logOnce = withoutRepeats((line) => this.log(line));
 
   constructor(private readonly command: readonly string[], private readonly log: (line: string) => void) {}
 
@@ -64,11 +65,7 @@ export class HostProcess {
 
   async #watch(child: Child): Promise<void> {
     for await (const chunk of child.stderr) {
-      for (const line of Buffer.from(chunk).toString().split("\n").filter((line) => line !== "")) {
-        // A process that cannot start says the same at each attempt.
-        if (line !== this.#lastLine) this.log(line);
-        this.#lastLine = line;
-      }
+      for (const line of Buffer.from(chunk).toString().split("\n")) if (line !== "") this.#logOnce(line);
     }
     await child.exited;
     if (this.#child !== child) return;

@@ -111,16 +111,8 @@ export class AuthorLending {
     const host = hostKeyText();
     const services = [...this.#standing.keys()].map((service) => this.#statusOf(service, host));
     const problem = this.#obstacle ?? this.#problem;
-    return {
-      authority,
-      author: knownAuthors().find((one) => one.authority === authority)?.name ?? authority,
-      limits,
-      isForSamples,
-      host,
-      watched: [...watched],
-      problem,
-      services,
-    };
+    const author = knownAuthors().find((one) => one.authority === authority)?.name ?? authority;
+    return { authority, author, limits, isForSamples, host, watched: [...watched], problem, services };
   }
 
   #statusOf(service: string, host: PublicKey): LentService {
@@ -132,14 +124,7 @@ export class AuthorLending {
     const isRefused = this.#obstacle !== undefined || failed?.retryAtMs === Infinity || !(release ?? waiting);
     const reasons = [
       due && `release ${due.release}: ${failed?.why ?? "its package is being fetched"}`,
-      waiting &&
-      `release ${waiting.release} is too new, and waits for ${
-        formatExactDuration(
-          waiting.leftMs < MINUTE
-            ? Math.ceil(waiting.leftMs / SECOND) * SECOND
-            : Math.ceil(waiting.leftMs / MINUTE) * MINUTE,
-        )
-      }`,
+      waiting && `release ${waiting.release} is too new, and waits for ${roundedUp(waiting.leftMs)}`,
       deployed?.state === "failing" && `see cell logs ${deployed.name}`,
       !release && !waiting && "its author has withdrawn every open release",
     ].filter((reason) => typeof reason === "string");
@@ -265,4 +250,9 @@ export class AuthorLending {
   #deployed(): DeployedLent[] {
     return this.ports.node.deployed().filter(({ origin }) => origin.lent.pool === this.#limits().pool);
   }
+}
+
+function roundedUp(durationMs: number): string {
+  const unitMs = durationMs < MINUTE ? SECOND : MINUTE;
+  return formatExactDuration(Math.ceil(durationMs / unitMs) * unitMs);
 }

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, KeyedMutex, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, KeyedMutex, SECOND, toCellError, withoutRepeats } from "../../base/mod.ts";
 import { authorityOf, authorTitle, knownAuthors, type PublicKey, storedHistory } from "../../registry/mod.ts";
 import type { LendApi, Lending, LendLimits } from "../../service/agent_api/mod.ts";
 import { sightingsOf, standingReleases } from "./choose_release.ts";
@@ -18,7 +18,7 @@ export class Lender implements LendApi {
   readonly #authors = new Map<PublicKey, AuthorLending>();
   readonly #requests = new KeyedMutex();
   readonly #timer: Timer;
-  #lastError = "";
+  readonly #logOnce = withoutRepeats((line) => this.ports.log(line));
 
   /** Resumes the stored lendings. Throws like `readLendings`. */
   constructor(private readonly ports: LenderPorts) {
@@ -32,7 +32,7 @@ export class Lender implements LendApi {
     for (const author of authors) author.renewIfDue();
     await Promise.all(
       [this.#removeOrphans(), ...authors.map((author) => author.reconcile())].map((work) =>
-        work.catch((error: unknown) => this.#report(error))
+        work.catch((error: unknown) => this.#logOnce(`error: lending: ${toCellError(error).message}`))
       ),
     );
   }
@@ -107,11 +107,5 @@ export class Lender implements LendApi {
       await node.remove(name);
       await node.discard(packages);
     }
-  }
-
-  #report(error: unknown): void {
-    const { message } = toCellError(error);
-    if (message !== this.#lastError) this.ports.log(`error: lending: ${message}`);
-    this.#lastError = message;
   }
 }

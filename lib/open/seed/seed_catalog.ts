@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, logFailure } from "../../base/mod.ts";
 import { sha256OfFile } from "../../host/sys/mod.ts";
 import { isOpenPackage, storedSourceFile } from "../../package/mod.ts";
 import {
@@ -96,13 +96,9 @@ export class SeedCatalog {
     const stamp = storedHistoryStamp(authority);
     const before = this.#facts.get(authority);
     if (before?.stamp === stamp) return;
-    try {
-      this.#facts.set(authority, { stamp, ...factsOf(authority) });
-    } catch (error) {
-      // One damaged file must not end the seeding of the other authors.
-      this.#facts.set(authority, { stamp, head: "", open: [] });
-      this.log(`warn: ${toCellError(error).message}`);
-    }
+    // One damaged file must not end the seeding of the other authors.
+    const facts = logFailure(this.log, "warn", () => factsOf(authority)) ?? { head: "", open: [] };
+    this.#facts.set(authority, { stamp, ...facts });
   }
 }
 

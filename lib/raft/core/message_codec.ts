@@ -145,14 +145,10 @@ function readBody(reader: ByteReader, kind: Message["kind"], envelope: Envelope)
     }
     case "appended":
       return { kind, ...envelope, matchIndex: reader.uint53("the match index") };
-    case "append_refused": {
-      const previousIndex = reader.uint53("the previous index");
-      return { kind, ...envelope, previousIndex, hint: readPosition(reader) };
-    }
-    case "heartbeat": {
-      const round = reader.uint53("the round");
-      return { kind, ...envelope, round, commitIndex: reader.uint53("the commit index") };
-    }
+    case "append_refused":
+      return { kind, ...envelope, previousIndex: reader.uint53("the previous index"), hint: readPosition(reader) };
+    case "heartbeat":
+      return { kind, ...envelope, round: reader.uint53("the round"), commitIndex: reader.uint53("the commit index") };
     case "heartbeat_answer":
       return { kind, ...envelope, round: reader.uint53("the round") };
     case "snapshot":
@@ -163,10 +159,8 @@ function readBody(reader: ByteReader, kind: Message["kind"], envelope: Envelope)
     }
     case "read_request":
       return { kind, ...envelope, sequence: reader.uint53("the sequence") };
-    case "read_answer": {
-      const sequence = reader.uint53("the sequence");
-      return { kind, ...envelope, sequence, index: reader.uint53("the index") };
-    }
+    case "read_answer":
+      return { kind, ...envelope, sequence: reader.uint53("the sequence"), index: reader.uint53("the index") };
     case "take_over":
     case "outdated":
       return { kind, ...envelope };
@@ -200,12 +194,8 @@ function readChunk(reader: ByteReader): SnapshotChunk {
   const configuration = decodeConfiguration(reader.block(CONFIGURATION_BYTES_MAX, "the configuration"));
   const offset = reader.uint53("the offset");
   const isLast = readFlag(reader);
-  return {
-    snapshot: { id, ...position, configuration },
-    offset,
-    isLast,
-    data: reader.block(CHUNK_BYTES_MAX, "the piece"),
-  };
+  const data = reader.block(CHUNK_BYTES_MAX, "the piece");
+  return { snapshot: { id, ...position, configuration }, offset, isLast, data };
 }
 
 function readPosition(reader: ByteReader): Position {

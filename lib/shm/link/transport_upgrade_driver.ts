@@ -59,8 +59,7 @@ const SERVERS = 1;
 export class UpgradeDriver {
   /** Resolves when both directions use shared memory; rejects with the reason if the link stays on the socket. */
   readonly done: Promise<void>;
-  readonly #resolve: () => void;
-  readonly #reject: (error: CellError) => void;
+  readonly #outcome = Promise.withResolvers<void>();
   readonly #upgrade: ClientUpgrade | ServerUpgrade;
   #framesLeft = MOVE_AFTER_FRAMES;
   #segment: Segment | undefined;
@@ -76,12 +75,9 @@ export class UpgradeDriver {
     private readonly control: StreamLink<LocalPeer>,
     private readonly options: UpgradeDriverOptions,
   ) {
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    this.done = promise;
-    this.#resolve = resolve;
-    this.#reject = reject;
+    this.done = this.#outcome.promise;
     // Avoid an unhandled rejection: only a client that requires shared memory awaits the promise.
-    promise.catch(() => {});
+    this.done.catch(() => {});
     const { secret } = options;
     const isSameUser = control.peer.uid === effectiveUserId();
     this.#upgrade = options.role === "client" ? new ClientUpgrade({ secret }) : new ServerUpgrade({
@@ -91,7 +87,7 @@ export class UpgradeDriver {
       openMailbox: () => this.#openMailbox(options),
     });
     if (options.role === "server" || !isSameUser) this.#framesLeft = Infinity;
-    if (!isSameUser) this.#reject(stays("shared memory is for processes of one user"));
+    if (!isSameUser) this.#outcome.reject(stays("shared memory is for processes of one user"));
   }
 
   /** Starts the upgrade if it is to happen immediately. Call it once the link is constructed. */
@@ -111,12 +107,12 @@ export class UpgradeDriver {
 
   /** Rejects `done` because the peer has sent an ordinary frame before the link was started. */
   onEarlyFrame(): void {
-    this.#reject(stays("the other side sent another frame first", "UNAVAILABLE"));
+    this.#outcome.reject(stays("the other side sent another frame first", "UNAVAILABLE"));
   }
 
   /** The link is gone. */
   onClose(error: CellError | undefined): void {
-    this.#reject(error ?? stays("it was closed", "UNAVAILABLE"));
+    this.#outcome.reject(error ?? stays("it was closed", "UNAVAILABLE"));
     this.#letGo();
   }
 
@@ -148,10 +144,10 @@ export class UpgradeDriver {
           break;
         case "giveUp":
           this.#letGo();
-          this.#reject(stays(action.reason));
+          this.#outcome.reject(stays(action.reason));
           break;
         case "violation":
-          this.#reject(action.error);
+          this.#outcome.reject(action.error);
           this.link.onViolation(action.error);
           break;
       }
@@ -218,7 +214,7 @@ export class UpgradeDriver {
   }
 
   #onDirectionMoved(): void {
-    if (++this.#directionsMoved === 2) this.#resolve();
+    if (++this.#directionsMoved === 2) this.#outcome.resolve();
   }
 
   #letGo(): void {

@@ -22,10 +22,7 @@ type State =
   | { readonly name: "idle" }
   | { readonly name: "greeted"; readonly nonce: Uint8Array }
   | { readonly name: "creating"; readonly proof: Uint8Array; readonly ringBytesMax: number }
-  | { readonly name: "offered" }
-  | { readonly name: "moved" }
-  | { readonly name: "onSocket" }
-  | { readonly name: "broken" };
+  | { readonly name: "offered" | "moved" | "onSocket" | "broken" };
 
 /**
  * The error message for a server that fails to prove the shared secret. The two sides may have read it from different

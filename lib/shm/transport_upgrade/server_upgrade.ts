@@ -36,11 +36,7 @@ type State =
     readonly ringBytesMax: number;
     readonly mailbox: string | undefined;
   }
-  | { readonly name: "opening" }
-  | { readonly name: "accepted" }
-  | { readonly name: "moved" }
-  | { readonly name: "onSocket" }
-  | { readonly name: "broken" };
+  | { readonly name: "opening" | "accepted" | "moved" | "onSocket" | "broken" };
 
 /** The client's messages that are valid in each state, for errors. */
 const EXPECTED: { readonly [name in State["name"]]: string } = {

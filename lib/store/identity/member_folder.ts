@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode, toCellError, tolerating } from "../../base/mod.ts";
+import { CellError, toCellError, tolerating } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { createFile, replaceFile } from "../../host/sys/mod.ts";
 import { FolderDisk, LOCK_FILE } from "../storage/mod.ts";
@@ -146,15 +146,10 @@ function pathOf(parent: string, number: number): string {
  * backup.
  */
 function isCopy(path: string): boolean {
-  try {
-    const names = readdirSync(path);
-    const hasData = names.some((name) => name !== LOCK_FILE && !name.startsWith(`.${ID_FILE}.`));
-    return hasData && !names.includes(ID_FILE);
-  } catch (error) {
-    // Another process has removed the folder.
-    if (errorCode(error) === "ENOENT") return false;
-    throw error;
-  }
+  // Another process may have removed the folder.
+  const names = tolerating(["ENOENT"], () => readdirSync(path)) ?? [];
+  const hasData = names.some((name) => name !== LOCK_FILE && !name.startsWith(`.${ID_FILE}.`));
+  return hasData && !names.includes(ID_FILE);
 }
 
 function hasLog(path: string): boolean {

@@ -20,9 +20,9 @@ export { locationOfMember, newMemberName, nodeOfMember } from "./member_name.ts"
 export {
   decideStore,
   forgetStore,
-  noteFounded,
   noteReplacement,
   readStoreRecord,
+  replaceStore,
   type StoreRecord,
 } from "./store_id_file.ts";
 export { isUntrustedCaller } from "./untrusted_caller.ts";

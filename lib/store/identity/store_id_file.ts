@@ -37,11 +37,6 @@ export function replaceStore(folder: string, record: StoreRecord): void {
   replaceFile(join(folder, FILE), textOf(record));
 }
 
-/** Removes `founder` from the record, once the founding member has written its log. */
-export function noteFounded(folder: string, group: string): void {
-  replaceStore(folder, { group });
-}
-
 /** Records that clients use the store `replacedBy` instead of `group`. Undefined clears that. */
 export function noteReplacement(folder: string, group: string, replacedBy: string | undefined): void {
   // Do nothing if another process has meanwhile switched this machine to a different store.

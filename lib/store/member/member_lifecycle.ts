@@ -11,9 +11,9 @@ import {
   newMemberName,
   nodeId,
   nodeOfMember,
-  noteFounded,
   noteRevision,
   readStoreRecord,
+  replaceStore,
   restoredFolders,
   type StoreRecord,
   switchStore,
@@ -283,7 +283,8 @@ export class MemberLifecycle {
     this.#folder.clear();
     const restored = await this.discovery.takeContents();
     const replica = await this.#open(member, { restored });
-    noteFounded(folder, group);
+    // Remove `founder` from the record, now that this member has written its log.
+    replaceStore(folder, { group });
     this.#record = { group };
     log(`founded a store: ${group}`);
     return replica;

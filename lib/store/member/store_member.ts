@@ -226,15 +226,10 @@ export class StoreMember {
 
   /** Throws UNAVAILABLE if streams that began on `replica` must be resumed on another member. */
   assertStreaming(replica: Replica): void {
-    const diagnosis = this.#lifecycle.isEnding
-      ? "this member ends"
-      : this.#lifecycle.replica !== replica
-      ? "this member has restarted"
-      : this.commands.isLeaderless(performance.now())
-      ? this.diagnosis()
-      : undefined;
-    if (diagnosis === undefined) return;
-    throw this.outage(`${diagnosis}; watch on another member, from the next revision on`);
+    const end = (why: string) => this.outage(`${why}; watch on another member, from the next revision on`);
+    if (this.#lifecycle.isEnding) throw end("this member ends");
+    if (this.#lifecycle.replica !== replica) throw end("this member has restarted");
+    if (this.commands.isLeaderless(performance.now())) throw end(this.diagnosis());
   }
 
   /** How many members this machine runs. */

@@ -1,7 +1,7 @@
 import { readdirSync, rmSync } from "node:fs";
 import { CellError, isDiskFull, toCellError } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
-import { CheckpointLoader, type KeyValueStore } from "../kv/mod.ts";
+import { loadSnapshot } from "../replica/mod.ts";
 import { assertAuthority } from "./bootstrap_store.ts";
 import { bootstrapNode } from "./choose_bootstrap_node.ts";
 import {
@@ -19,13 +19,6 @@ import {
 } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS, writeSuccessor } from "../member/mod.ts";
 import { awaitsRestore, isBlank, isHere, isLed, type MemberReport, MemberSurvey, restoreOn } from "./member_survey.ts";
-
-/** The store in a snapshot. Throws `MalformedError` if that is damaged. */
-export async function loadSnapshot(snapshot: AsyncIterable<Uint8Array>): Promise<KeyValueStore> {
-  const loader = new CheckpointLoader();
-  for await (const piece of snapshot) loader.add(piece);
-  return loader.finish();
-}
 
 /** The result of restoring a store from a snapshot. */
 export interface RestoredStore {

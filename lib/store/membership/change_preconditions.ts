@@ -24,12 +24,11 @@ export async function assertMajorityWithout(
   const lost = rest.filter((voter) => voter !== own && !present.includes(voter));
   // Raft itself refuses to remove the last voter.
   if (rest.length === 0 || lost.length * 2 < rest.length) return;
+  const answering = `${rest.length - lost.length} of the ${rest.length} that remain would answer`;
   throw new CellError(
     "FAILED_PRECONDITION",
-    `removing member ${removed.join(" and ")}: the store would lose its majority, since ${
-      rest.length - lost.length
-    } of the ${rest.length} ` +
-      `that remain would answer. Start ${lost.join(" and ")} again, or remove what is gone for good first: ` +
+    `removing member ${removed.join(" and ")}: the store would lose its majority, since ${answering}. ` +
+      `Start ${lost.join(" and ")} again, or remove what is gone for good first: ` +
       `cell consensus remove ${lost[0]}`,
   );
 }

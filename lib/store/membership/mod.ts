@@ -23,7 +23,7 @@
  * the store, and stop nothing if that is refused. Automatically removing the members of nodes that have said goodbye
  * was rejected: a machine that shuts down says goodbye too, and its data is still needed.
  */
-export { bootstrapFromSnapshot, loadSnapshot } from "./bootstrap_from_snapshot.ts";
+export { bootstrapFromSnapshot } from "./bootstrap_from_snapshot.ts";
 export { foundAutomaticStore, settledMembers } from "./automatic_hooks.ts";
 export { AutomaticMembers, type SendPackage } from "./automatic_members.ts";
 export { AUTOMATIC, bootstrapStore } from "./bootstrap_store.ts";

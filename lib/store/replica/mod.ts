@@ -25,4 +25,4 @@ export { CommandSubmitter } from "./command_submitter.ts";
 export type { Submission } from "./forwarded_command_deduplicator.ts";
 export { Replica } from "./replica.ts";
 export type { Founding, ReplicaObserver } from "./replica_options.ts";
-export { readWholeStore, restoreStore, type WholeStore } from "./store_loader.ts";
+export { loadSnapshot, readWholeStore, restoreStore, type WholeStore } from "./store_loader.ts";

@@ -62,10 +62,8 @@ export class Replica {
   static async open(options: ReplicaOptions): Promise<Replica> {
     const { member, disk, founding, log } = options;
     const isEmpty = founding === undefined || founding.restored !== undefined;
-    const { store: files, stored, notice } = await RaftLogStore.open(
-      disk,
-      isEmpty ? {} : { founding: foundingState([member]) },
-    );
+    const storeOptions = isEmpty ? {} : { founding: foundingState([member]) };
+    const { store: files, stored, notice } = await RaftLogStore.open(disk, storeOptions);
     try {
       if (notice !== undefined) log(notice);
       const begun = founding?.restored === undefined ? stored : await restoreStore(files, member, founding.restored);

@@ -16,16 +16,12 @@ import { paced } from "./checkpoint_saver.ts";
 /** Loads the store from the last checkpoint, or returns an empty store if there is none. */
 export async function loadStore(files: RaftLogStore): Promise<KeyValueStore> {
   if (files.checkpointIndex === 0) return new KeyValueStore();
-  const loader = new CheckpointLoader();
-  for await (const piece of files.readCheckpoint()) loader.add(piece);
-  return loader.finish();
+  return await loadSnapshot(files.readCheckpoint());
 }
 
 /** A copy of the store as it is now, with the entries that follow it in the log. */
 export async function copyStore(store: KeyValueStore, entries: readonly Entry[]): Promise<KeyValueStore> {
-  const loader = new CheckpointLoader();
-  for await (const piece of paced(store.checkpoint())) loader.add(piece);
-  const copy = loader.finish();
+  const copy = await loadSnapshot(paced(store.checkpoint()));
   applyLog(copy, entries);
   return copy;
 }
@@ -75,4 +71,11 @@ export async function readWholeStore(folder: string): Promise<WholeStore> {
   } finally {
     await files.close();
   }
+}
+
+/** The store in a snapshot. Throws `MalformedError` if that is damaged. */
+export async function loadSnapshot(snapshot: AsyncIterable<Uint8Array>): Promise<KeyValueStore> {
+  const loader = new CheckpointLoader();
+  for await (const piece of snapshot) loader.add(piece);
+  return loader.finish();
 }

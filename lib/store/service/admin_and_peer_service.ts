@@ -1,8 +1,8 @@
 import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
 import { decodeMessage } from "../../raft/mod.ts";
 import { assertAdmin, assertMemberCalls, callerName, type StoreMember } from "../member/mod.ts";
-import { type AutomaticMembers, bootstrapStore, type GroupMembership, loadSnapshot } from "../membership/mod.ts";
-import type { Submission } from "../replica/mod.ts";
+import { type AutomaticMembers, bootstrapStore, type GroupMembership } from "../membership/mod.ts";
+import { loadSnapshot, type Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 

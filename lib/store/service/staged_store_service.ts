@@ -56,10 +56,8 @@ function inStage<Request, Answer>(
   if (stageSuffix(callerName()) === undefined) return answer(request);
   return stageToMap(request).then(async (stage) => {
     if (stage === undefined) return await answer(request);
-    return plainStoreAnswer(
-      await answer(stagedStoreArguments(method, [request], stage)[0] as Request),
-      stage,
-    ) as Answer;
+    const [staged] = stagedStoreArguments(method, [request], stage);
+    return plainStoreAnswer(await answer(staged as Request), stage) as Answer;
   });
 }
 

@@ -136,9 +136,8 @@ export class StoreService {
   }
 
   async queue({ prefix, lease, value = "" }: Parameters<typeof Api.queue>[0]): ReturnType<typeof Api.queue> {
-    const { results } = await this.#execute(enterQueue(prefix, lease, encoder.encode(value))) as AnswerOf<
-      "transaction"
-    >;
+    const entering = enterQueue(prefix, lease, encoder.encode(value));
+    const { results } = await this.#execute(entering) as AnswerOf<"transaction">;
     const waiting = results.at(-1);
     const key = lockKey(prefix, lease);
     const position = waiting?.kind === "range" ? positionInQueue(waiting, key) : undefined;

@@ -1,4 +1,4 @@
-import { CellError, STAGE_KEYS } from "../../base/mod.ts";
+import { addCount, CellError, STAGE_KEYS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { StoreMember } from "../member/mod.ts";
@@ -61,8 +61,6 @@ export class WatchCount {
   }
 
   end(caller: string): void {
-    const count = this.#counts.get(caller)! - 1;
-    if (count === 0) this.#counts.delete(caller);
-    else this.#counts.set(caller, count);
+    addCount(this.#counts, caller, -1);
   }
 }

@@ -81,17 +81,11 @@ export function readAnswer(reader: ByteReader): Answer {
     case "transaction": {
       const succeeded = readFlag(reader, "whether the conditions held");
       const revision = reader.uint53("a revision");
-      return {
-        kind,
-        succeeded,
-        revision,
-        results: readList(reader, OPERATIONS_MAX, "results", () => readResult(reader)),
-      };
+      const results = readList(reader, OPERATIONS_MAX, "results", () => readResult(reader));
+      return { kind, succeeded, revision, results };
     }
-    case "lease": {
-      const lease = reader.uint53("a lease");
-      return { kind, lease, ttlMs: reader.uint53("the time of a lease") };
-    }
+    case "lease":
+      return { kind, lease: reader.uint53("a lease"), ttlMs: reader.uint53("the time of a lease") };
     case "leases_ended": {
       const leases = readList(reader, CHANGES_MAX, "leases", () => reader.uint53("a lease"));
       const keys = reader.uint53("a number of keys");

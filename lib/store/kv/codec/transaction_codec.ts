@@ -48,27 +48,10 @@ const OPERATIONS = ["put", "delete", "range"] as const satisfies readonly Operat
 const SELECTIONS = ["key", "prefix", "from"] as const;
 
 export function writeTransaction(writer: ByteWriter, { conditions, success, failure }: Transaction): void {
-  writeList(
-    writer,
-    conditions,
-    OPERATIONS_MAX,
-    "conditions of a transaction",
-    (condition) => writeCondition(writer, condition),
-  );
-  writeList(
-    writer,
-    success,
-    OPERATIONS_MAX,
-    "operations of a transaction",
-    (operation) => writeOperation(writer, operation),
-  );
-  writeList(
-    writer,
-    failure,
-    OPERATIONS_MAX,
-    "operations of a transaction",
-    (operation) => writeOperation(writer, operation),
-  );
+  writeList(writer, conditions, OPERATIONS_MAX, "conditions of a transaction", (one) => writeCondition(writer, one));
+  for (const branch of [success, failure]) {
+    writeList(writer, branch, OPERATIONS_MAX, "operations of a transaction", (one) => writeOperation(writer, one));
+  }
 }
 
 export function readTransaction(reader: ByteReader): Transaction {
