@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { CellError } from "../../base/mod.ts";
+import { CellError, OutcomeError } from "../../base/mod.ts";
 import type { DeployAnswer, InstallRequest, NamedRelease } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { rollOut } from "./roll_out.ts";
@@ -18,13 +18,13 @@ function nodeWith(previewError?: CellError, failing?: string) {
     previewInstall: () => previewError ? Promise.reject(previewError) : Promise.resolve([]),
     origins: () => Promise.resolve(present),
     async *follow(name: string) {
-      if (name === failing) throw new CellError("ABORTED", "no start");
+      if (name === failing) throw new OutcomeError("no start", 1);
       yield present.push(releaseOf(name, 2));
     },
   } as unknown as AgentClient;
   const deploy = (_: AgentClient, requests: InstallRequest[]): Promise<DeployAnswer[]> => {
     lines.push(requests.map(({ name }) => name).join(" "));
-    if (requests.some(({ name }) => name === failing)) return Promise.reject(new CellError("ABORTED", "no start"));
+    if (requests.some(({ name }) => name === failing)) return Promise.reject(new OutcomeError("no start", 1));
     return Promise.resolve(
       requests.map(({ name }) => ({ service: name, release: 2, action: "swapping", species: "" })),
     );
