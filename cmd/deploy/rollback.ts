@@ -18,20 +18,12 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import { type ItemColumn, itemTable } from "../terminal/table.ts";
 import { confirmDiscard } from "./confirm_discard.ts";
 
 const RELEASE_NUMBER_MAX = 2 ** 31;
 /** The number of digits of a package's hash to show. */
 const HASH_DIGITS = 12;
-
-const COLUMNS: readonly Column[] = [
-  { title: "RELEASE", align: "right" },
-  { title: "AGE", align: "right" },
-  { title: "SPECIES", align: "left" },
-  { title: "PACKAGE", align: "left" },
-  { title: "NOTE", align: "left" },
-];
 
 /** `cell rollback` */
 export function command({ roles }: Program): AnyCommand {
@@ -103,14 +95,14 @@ function isAppPath(text: string): boolean {
 }
 
 function releaseLines(history: KeptService, nowMs: number): string[] {
-  const rows = history.releases.map((release) => [
-    String(release.number),
-    formatDuration(Math.max(0, nowMs - release.createdAt.getTime())),
-    release.species,
-    release.package.slice(0, HASH_DIGITS),
-    noteOf(release, history),
-  ]);
-  return titledTable(COLUMNS, rows, stdoutStyle());
+  const columns: ItemColumn<KeptRelease>[] = [
+    { title: "RELEASE", align: "right", cell: ({ number }) => String(number) },
+    { title: "AGE", align: "right", cell: ({ createdAt }) => formatDuration(Math.max(0, nowMs - createdAt.getTime())) },
+    { title: "SPECIES", align: "left", cell: ({ species }) => species },
+    { title: "PACKAGE", align: "left", cell: (release) => release.package.slice(0, HASH_DIGITS) },
+    { title: "NOTE", align: "left", cell: (release) => noteOf(release, history) },
+  ];
+  return itemTable(columns, history.releases, stdoutStyle());
 }
 
 function noteOf(one: KeptRelease, { releases, release, isRollingOut }: KeptService): string {

@@ -64,7 +64,5 @@ export async function showRelease(
 export function sayEvent(event: DeployEvent): void {
   if (event.kind === "progress-ended") return progressLines.get(event.task)?.clear();
   if (event.kind !== "progress") return eventLines(event, stderrStyle()).forEach(say);
-  const line = progressLines.get(event.task) ?? new ProgressLine();
-  progressLines.set(event.task, line);
-  line.update(event.text, event.key);
+  progressLines.getOrInsertComputed(event.task, () => new ProgressLine()).update(event.text, event.key);
 }

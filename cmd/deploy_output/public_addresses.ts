@@ -33,11 +33,10 @@ export async function sayPublicAddresses(
   await using nodes = await PublicNodes.connect();
   warn(nodes.silent);
   if (nodes.nodes.length === 0) {
+    const forPublicName = nodes.hasGateway ? PROXY_OR_PUBLIC : GO_PUBLIC;
     const advice = hosts.every(isLocalName)
       ? "To serve it at port 80, run: cell deploy gateway --public"
-      : nodes.hasGateway
-      ? PROXY_OR_PUBLIC
-      : GO_PUBLIC;
+      : forPublicName;
     if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${nodes.offNote}${advice}`);
     return false;
   }

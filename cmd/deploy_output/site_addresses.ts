@@ -31,16 +31,13 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
   if (status === null) return;
   const port = status.http?.split(":").at(-1);
   const suffix = port === undefined || port === "80" ? "" : `:${port}`;
-  const addresses = new Map(
-    sites.flatMap(({ hosts, path }) =>
-      (status.sitesNeedToken && hasHosts ? hosts : [...hosts, `${service}.localhost`]).map(
-        (host): [string, Address] => {
-          const url = `http://${host}${suffix}${path}`;
-          return [url, { url, host, path, listener: "private" }];
-        },
-      )
-    ),
-  );
+  const addresses = new Map<string, Address>();
+  for (const { hosts, path } of sites) {
+    for (const host of status.sitesNeedToken && hasHosts ? hosts : [...hosts, `${service}.localhost`]) {
+      const url = `http://${host}${suffix}${path}`;
+      addresses.set(url, { url, host, path, listener: "private" });
+    }
+  }
   if (port === undefined) {
     const why = gateways.length === 0 ? "No gateway runs" : "No gateway listens for HTTP";
     if (hasHosts) return say("To try it on this machine only: cell deploy gateway");

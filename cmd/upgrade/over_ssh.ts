@@ -52,13 +52,12 @@ export async function upgradeOverSsh(host: string, target: Target): Promise<void
     throw new CellError("FAILED_PRECONDITION", `the agent of ${host} takes a binary itself: leave out --ssh ${host}`);
   }
   const { bytes, sha256 } = await target.binaryFor(platform);
+  const sizeMib = Math.ceil(bytes.length / MIB);
   const script = `trap '' HUP PIPE
 ${ownHome === undefined ? "" : `export CELL_HOME=${shellWord(ownHome)}`}
 folder=$(mktemp -d /var/tmp/cell-upgrade.XXXXXX); trap 'rm -rf "$folder"' EXIT
 no_space() {
-  echo "writing to $1 has failed: the upgrade needs ${
-    Math.ceil(bytes.length / MIB)
-  } MiB there. Nothing was changed" >&2; exit 1
+  echo "writing to $1 has failed: the upgrade needs ${sizeMib} MiB there. Nothing was changed" >&2; exit 1
 }
 notes() { "$new" __upgrade notes 2>/dev/null || true; }
 new=$folder/cell; gzip -d >"$new" || no_space /var/tmp; chmod 755 "$folder" "$new"

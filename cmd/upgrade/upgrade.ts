@@ -65,10 +65,7 @@ function lineOf({ node, result, reason }: NodeResult): string {
 
 function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
   const binaries = new Map<string, Promise<Binary>>();
-  const binaryFor = (platform: string): Promise<Binary> => {
-    if (!binaries.has(platform)) binaries.set(platform, obtainBinary(platform, from));
-    return binaries.get(platform)!;
-  };
+  const binaryFor = (platform: string) => binaries.getOrInsertComputed(platform, () => obtainBinary(platform, from));
   return { binaryFor, allowsDowngrade };
 }
 

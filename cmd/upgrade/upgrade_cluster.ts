@@ -76,10 +76,8 @@ async function upgradeOne({ member, value }: Survey, host: string, target: Targe
  * writes. It asks all nodes, because only the node that owns a service's data knows that a copy lags.
  */
 async function untilCopiesInSync(members: readonly Member[], before: readonly Finding[]): Promise<void> {
-  const [lack] = await lacksAfter(
-    CATCH_UP_MS_MAX,
-    async () => blockingFindings(await lackingCopies(members), { failing: [], findings: before }),
-  );
+  const read = async () => blockingFindings(await lackingCopies(members), { failing: [], findings: before });
+  const [lack] = await lacksAfter(CATCH_UP_MS_MAX, read);
   if (lack === undefined) return;
   throw new CellError(
     "ABORTED",

@@ -16,21 +16,18 @@ export async function rmStage(
   let names: readonly string[] = [];
   const asked = askedApp(app);
   await using agent = await connectToAgent();
-  const { services, events, keys, secrets, folders, others, isComplete } = await removeStage(
-    printingContext(agent),
-    stage,
-    {
-      asked,
-      deleteData,
-      async approve(services) {
-        names = services;
-        for (const service of services) await confirmKeyRemoval(agent, service, yes);
-        // Even with --delete-data, a node that is down keeps its files.
-        await retainOrConfirm(agent, services, yes || deleteData);
-      },
-      openStore: () => openStore(program),
+  const removal = await removeStage(printingContext(agent), stage, {
+    asked,
+    deleteData,
+    async approve(services) {
+      names = services;
+      for (const service of services) await confirmKeyRemoval(agent, service, yes);
+      // Even with --delete-data, a node that is down keeps its files.
+      await retainOrConfirm(agent, services, yes || deleteData);
     },
-  );
+    openStore: () => openStore(program),
+  });
+  const { services, events, keys, secrets, folders, others, isComplete } = removal;
   const deleted = deleteData ? folders : 0;
   const removed = [
     counted(services, "service"),

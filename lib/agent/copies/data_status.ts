@@ -56,17 +56,12 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     counter: disk.state && !replica.owner ? counterOfOwner(disk.state) : Number.MAX_SAFE_INTEGER,
     checksum: "",
   };
+  const otherRole = followed ? "follower" : files.length > 0 ? "files" : "none";
+  const remedy = `Make room, or run \`cell move ${copy.service} ${node} NODE\``;
+  const fullDisk = `its writes may fail, because the disk of ${node} is full. ${remedy}`;
   return {
     node,
-    role: replica.owner
-      ? "owner"
-      : wasOwner
-      ? "former owner"
-      : followed
-      ? "follower"
-      : files.length > 0
-      ? "files"
-      : "none",
+    role: replica.owner ? "owner" : wasOwner ? "former owner" : otherRole,
     epoch,
     fence,
     dataId: disk.state?.dataId ?? null,
@@ -79,11 +74,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
         `Then move the folder out of ${folderOf(folder)} on ${node}, which clears this warning. ` +
         "Otherwise that node's next failover replaces the folder"
       ),
-      ...replica.owner && hasFullDisk(copy.folder)
-        ? [
-          `its writes may fail, because the disk of ${node} is full. Make room, or run \`cell move ${copy.service} ${node} NODE\``,
-        ]
-        : [],
+      ...replica.owner && hasFullDisk(copy.folder) ? [fullDisk] : [],
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
@@ -131,15 +122,10 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     void findings.push({ code, service, text, ...rest });
   for (const folder of disk.setAside.filter((folder) => !isTail(folder))) {
     const where = `files that differed from the owner's are in ${folder}`;
-    const [code, text] = isFork(folder)
-      ? [
-        "data-forked",
-        `its data has two histories since a takeover or a restored disk. On ${copy.ownName()}: ${where}. ${
-          forkAdvice(service, folder)
-        }`,
-      ] as const
-      : ["files-set-aside", `${where}. ${ONLY_COPY}. Then move the folder away`] as const;
-    add(code, text, { subject: folder });
+    if (isFork(folder)) {
+      const fact = `its data has two histories since a takeover or a restored disk. On ${copy.ownName()}: ${where}`;
+      add("data-forked", `${fact}. ${forkAdvice(service, folder)}`, { subject: folder });
+    } else add("files-set-aside", `${where}. ${ONLY_COPY}. Then move the folder away`, { subject: folder });
   }
   if (owner === undefined) return [...findings, ...backupFindings(service, copy.backup())];
   const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, []);
@@ -162,42 +148,33 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     add("writes-failing", `calls fail: ${owner.uncopiedReason}. For the remedies: cell help guide data`);
   } else if (count < wantedCopies) {
     const missing = wantedCopies - count;
-    add("copies-missing", `its data has ${count} of ${wantedCopies} copies: ${why}${soleWritesText(copy, owner)}`, {
-      causedBy,
-      missing,
-    });
+    const text = `its data has ${count} of ${wantedCopies} copies: ${why}${soleWritesText(copy, owner)}`;
+    add("copies-missing", text, { causedBy, missing });
   }
   if (copy.settings()!.minCopies === 1 && wantedCopies > 1) {
     add("single-copy-writes", "with min_copies = 1, it answers writes that only one node has");
   }
   if (disk.state?.isForced) {
-    add(
-      "data-without-store",
-      "it runs without the store since a takeover, and cannot fail over. See cell consensus status",
-    );
+    const text = "it runs without the store since a takeover, and cannot fail over. See cell consensus status";
+    add("data-without-store", text);
   }
   for (const path of owner.capture.slowDatabases.slice(0, NAMED_FILES_MAX)) {
     const advice = "Run `PRAGMA journal_mode = WAL` in the program" +
       (copy.settings()!.wal ? "" : ", or let Cell switch the database with [cell.data] wal = true");
     const subject = path.toWellFormed();
-    add("database-slow", `its writes are slow, because ${subject} is costly to copy without WAL. ${advice}`, {
-      subject,
-    });
+    const text = `its writes are slow, because ${subject} is costly to copy without WAL. ${advice}`;
+    add("database-slow", text, { subject });
   }
   if (owner.capture.missedFiles.length > 0) {
     const named = nameList(owner.capture.missedFiles).toWellFormed();
-    add(
-      "writes-missed",
-      `its copies lacked a change of ${named} until a background check found it. Change its files only through the service or cell exec`,
-    );
+    const advice = "Change its files only through the service or cell exec";
+    add("writes-missed", `its copies lacked a change of ${named} until a background check found it. ${advice}`);
   }
   if (unprotected.length > 0) {
     const named = unprotected.slice(0, NAMED_FILES_MAX).map(({ path, reason }) => `${path} (${reason})`).join(", ");
     const files = counted(owner.capture.unprotected.length, "file is", "files are");
-    add(
-      "files-unprotected",
-      `${files} not protected, so it does not fail over by itself: ${named}. For the remedies: cell help guide data`,
-    );
+    const advice = "For the remedies: cell help guide data";
+    add("files-unprotected", `${files} not protected, so it does not fail over by itself: ${named}. ${advice}`);
   }
   return [...findings, ...backupFindings(service, copy.backup())];
 }

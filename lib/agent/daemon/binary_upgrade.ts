@@ -80,9 +80,6 @@ export function isResumed({ lockFd }: Claim): boolean {
 }
 
 function refused(path: string, why: string, cause?: unknown): CellError {
-  return new CellError(
-    "FAILED_PRECONDITION",
-    `executing ${path} anew: asked for its version, ${why}. The running agent continues.`,
-    { cause },
-  );
+  const message = `executing ${path} anew: asked for its version, ${why}. The running agent continues.`;
+  return new CellError("FAILED_PRECONDITION", message, { cause });
 }

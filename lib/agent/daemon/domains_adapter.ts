@@ -67,13 +67,10 @@ export class DomainsAdapter implements DomainsApi {
   }
 
   async publicNode(): Promise<PublicNodeStatus | null> {
-    const { cluster, fleet } = this.options;
-    if (this.#expectsPublic()) {
-      await this.#reported.after(
-        0,
-        fleet.ended,
-        Math.max(0, this.#startedAtMs + FIRST_REPORT_MS_MAX - performance.now()),
-      );
+    const { local, cluster, fleet, settings } = this.options;
+    if (hasPublicGateway(local, settings)) {
+      const leftMs = Math.max(0, this.#startedAtMs + FIRST_REPORT_MS_MAX - performance.now());
+      await this.#reported.after(0, fleet.ended, leftMs);
     }
     return this.#node?.isPublic ? { node: cluster.name, ...this.#node.status() } : null;
   }
@@ -84,10 +81,6 @@ export class DomainsAdapter implements DomainsApi {
 
   renewCertificate(host: string, recentMs?: number): Promise<void> {
     return outsideCalls(() => this.#public().renew(host, recentMs));
-  }
-
-  #expectsPublic(): boolean {
-    return hasPublicGateway(this.options.local, this.options.settings);
   }
 
   #public(): PublicNode {

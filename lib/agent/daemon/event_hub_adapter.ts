@@ -153,12 +153,8 @@ export class EventHubAdapter {
         log: this.log,
       });
       const service = new EventsService(hub, cluster);
-      const ports = {
-        name: cluster.name,
-        untilDrained: (afterMs: number) => this.#untilDrained(afterMs),
-        log: this.log,
-      };
-      const stored = new StoredEventsService(hub, service.queries, ports);
+      const untilDrained = (afterMs: number) => this.#untilDrained(afterMs);
+      const stored = new StoredEventsService(hub, service.queries, { name: cluster.name, untilDrained, log: this.log });
       return this.#opened = { hub, service, stored, deadLetters: new DeadLetterFindings(hub.store) };
     });
   }

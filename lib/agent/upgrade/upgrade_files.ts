@@ -81,16 +81,15 @@ export function isReplaceable(binary: string): boolean {
 /** Takes the node's upgrade lock. A child that inherits `fd` holds it, too. Throws ALREADY_EXISTS. */
 export function lockUpgrade(): Disposable & { fd: number } {
   const fd = openSync(upgradeFile("lock"), "a+", 0o600);
-  if (tryLockExclusive(fd)) return { fd, [Symbol.dispose]: () => closeSync(fd) };
+  if (tryLockExclusive(fd)) return ownedFile(fd);
   closeSync(fd);
   throw new CellError("ALREADY_EXISTS", "another cell upgrade is at work on this node");
 }
 
 /** Whether any process holds the upgrade lock. */
 export function isUpgrading(): boolean {
-  const fd = openSync(upgradeFile("lock"), "a+", 0o600);
-  using _ = ownedFile(fd);
-  return !tryLockExclusive(fd);
+  using file = ownedFile(openSync(upgradeFile("lock"), "a+", 0o600));
+  return !tryLockExclusive(file.fd);
 }
 
 /** Stores the result of an upgrade; null for success. */

@@ -23,10 +23,8 @@ export function writeRestoredTimes(downloaded: readonly PlannedService[], stage:
 
 /** Returns the time of the backup's state that the last restore has put into a service's folder. */
 export function restoredDataAt(service: string): Date | undefined {
-  const atMs = readJson(
-    join(home(), FILE),
-    ({ format, services }: RestoredData) =>
-      format === FORMAT ? services.find(({ name }) => name === service)?.dataAtMs : undefined,
-  );
+  const timeIn = ({ format, services }: RestoredData) =>
+    format === FORMAT ? services.find(({ name }) => name === service)?.dataAtMs : undefined;
+  const atMs = readJson(join(home(), FILE), timeIn);
   return typeof atMs === "number" ? new Date(atMs) : undefined;
 }

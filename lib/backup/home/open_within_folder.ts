@@ -18,9 +18,7 @@ const BLOCK_BYTES = 1 * MIB;
 const OWNER_BITS = 0o700;
 
 /** A file or folder that is open for reading. */
-export interface OpenFile extends Disposable {
-  readonly fd: number;
-}
+type OpenFile = ReturnType<typeof ownedFile>;
 
 /**
  * Opens a file or folder that a service may replace at any moment. `within` is a folder without links in its path. Throws like
@@ -29,9 +27,7 @@ export interface OpenFile extends Disposable {
 export function openWithin(path: FilePath, within: string | undefined): OpenFile {
   const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const found = fstatSync(fd);
-  if ((found.isFile() || found.isDirectory()) && (within === undefined || liesWithin(fd, within))) {
-    return { fd, [Symbol.dispose]: () => closeSync(fd) };
-  }
+  if ((found.isFile() || found.isDirectory()) && (within === undefined || liesWithin(fd, within))) return ownedFile(fd);
   closeSync(fd);
   throw replaced(path);
 }

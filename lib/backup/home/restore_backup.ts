@@ -102,18 +102,18 @@ async function replaceWith<T>(
 }
 
 async function restore(file: string): Promise<RestoredBackup> {
-  const ofMigration: string[] = [];
+  const warnings: string[] = [];
   const { filled, hasData, replaced } = await replaceWith(async (stage) => {
     const unpacked = await unpackBackup(file, stage);
-    await migrateHome(stage, (line) => ofMigration.push(line));
+    await migrateHome(stage, (line) => warnings.push(line));
     lockVariables(stage);
     return { ...unpacked, services: servicesIn(stage), kept: keptServicesIn(stage) };
   });
   const { node, createdAt, marksDoubts, doubts, services, kept } = filled;
   const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
-  const warnings = [...marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()].map(([name, why]) =>
-    doubtText(name, why)
-  );
+  for (const [name, why] of marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()) {
+    warnings.push(doubtText(name, why));
+  }
   const copied = stateIn(home()).filter(({ releases }) => releases.some(dataSettingsOf)).map(({ name }) => name);
   return {
     home: home(),
@@ -124,7 +124,7 @@ async function restore(file: string): Promise<RestoredBackup> {
     copied,
     replaced,
     eventsSetAside,
-    warnings: [...ofMigration, ...warnings],
+    warnings,
   };
 }
 
@@ -144,11 +144,7 @@ async function claimIdleHome(): Promise<Claim> {
   const running = nameOwners().filter(({ service, number }) => service === NUCLEUS || number !== undefined);
   if (running.length === 0) return await claimName(NUCLEUS);
   const names = running.slice(0, 5).map(({ instance }) => instance).join(", ");
-  throw new CellError(
-    "FAILED_PRECONDITION",
-    `${names}${
-      running.length > 5 ? " and others run" : running.length === 1 ? " runs" : " run"
-    } there. End them with ` +
-      "cell down, restore, then start what was restored with cell up",
-  );
+  const verb = running.length > 5 ? "and others run" : running.length === 1 ? "runs" : "run";
+  const advice = "End them with cell down, restore, then start what was restored with cell up";
+  throw new CellError("FAILED_PRECONDITION", `${names} ${verb} there. ${advice}`);
 }

@@ -348,12 +348,8 @@ export class Backup implements Disposable {
     if (newest === undefined && appended !== undefined) return this.#onDamage("the place has no backup", false);
     if (newest === undefined || !this.repository.continues(newest, this.source)) return;
     try {
-      const { earlierDamage, saveError } = await verifyBackup(
-        this.repository,
-        generations,
-        appended,
-        this.#closed.signal,
-      );
+      const { signal } = this.#closed;
+      const { earlierDamage, saveError } = await verifyBackup(this.repository, generations, appended, signal);
       this.verifiedAtMs = Date.now();
       this.#verified = newest;
       this.#jobs.prune.dueMs = 0;

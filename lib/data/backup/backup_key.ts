@@ -54,11 +54,8 @@ export class BackupKey {
   /** Decrypts and decompresses an object. Returns undefined unless `seal` produced these bytes for this name. */
   async open(name: string, sealed: Uint8Array): Promise<Uint8Array | undefined> {
     if (sealed.length < HEADER_BYTES + TAG_BYTES) return undefined;
-    const cipher = createDecipheriv(
-      "aes-256-gcm",
-      this.#hmac(`object ${name}`, sealed.subarray(0, HEADER_BYTES)),
-      NONCE,
-    );
+    const header = sealed.subarray(0, HEADER_BYTES);
+    const cipher = createDecipheriv("aes-256-gcm", this.#hmac(`object ${name}`, header), NONCE);
     cipher.setAuthTag(sealed.subarray(-TAG_BYTES));
     const compressed = cipher.update(sealed.subarray(HEADER_BYTES, -TAG_BYTES));
     return orElse(() => cipher.final(), undefined) && await Bun.zstdDecompress(compressed);

@@ -68,12 +68,9 @@ export async function replaceFolder(
   const stays = (path: string, isFolder: boolean): boolean =>
     filter.ignores(path, isFolder) ||
     (isFolder && !succeeds(() => accessSync(systemPath(joinPath(folder, path)), constants.R_OK)));
-  const old = await listPaths(
-    folder,
-    (path, isFolder) =>
-      !stays(path, isFolder) || statusOf(joinPath(staged, path)) !== undefined ||
-      isInTheWay(databaseOf(path) ?? path),
-  );
+  const isReplaced = (path: string, isFolder: boolean): boolean =>
+    !stays(path, isFolder) || statusOf(joinPath(staged, path)) !== undefined || isInTheWay(databaseOf(path) ?? path);
+  const old = await listPaths(folder, isReplaced);
   assertOneDisk(folder, old);
   try {
     await duplicateTree(staged, await listPaths(staged, () => true), incoming, "link");

@@ -108,17 +108,8 @@ export class Repository {
     const all: Generation[] = [];
     for await (const { name, storedAtMs } of this.storage.list("generations")) {
       const [, id, number, epoch, time, dataHash = "", keyId = ""] = GENERATION_NAME.exec(name) ?? [];
-      if (id !== undefined) {
-        all.push({
-          id,
-          number: Number(number),
-          epoch: Number(epoch),
-          timeMs: Number(time),
-          dataHash,
-          keyId,
-          storedAtMs,
-        });
-      }
+      if (id === undefined) continue;
+      all.push({ id, number: Number(number), epoch: Number(epoch), timeMs: Number(time), dataHash, keyId, storedAtMs });
     }
     all.sort((one, other) => one.number - other.number || one.epoch - other.epoch || compareText(one.id, other.id));
     this.newestKeyId = all.at(-1)?.keyId;

@@ -55,9 +55,8 @@ export function schemaChangesSince(
   { folder, metaFolder }: CopyFolders,
   release: number,
 ): { endedAt: Date; databases: string[] } | null {
-  const end = (jsonIfReadable(join(metaFolder, NOTES_FILE), (notes: Notes) => notes))?.ends.find((one) =>
-    one.release === release
-  );
+  const notes = jsonIfReadable(join(metaFolder, NOTES_FILE), (stored: Notes) => stored);
+  const end = notes?.ends.find((one) => one.release === release);
   if (end === undefined) return null;
   const { cookies, unread } = readSchemas(folder);
   const now = new Map(cookies);

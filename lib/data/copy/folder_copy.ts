@@ -420,9 +420,8 @@ export class FolderCopy implements CopyDisk {
     for (const one of [journal, applier]) one.restart(this.#stored!.journalSalt!);
     if (isFirst) log("this node has a copy of its data");
     if (setAsideIn !== undefined && existsSync(join(metaFolder, setAsideIn))) {
-      const line = `its files on this node differed from the owner's, and were set aside in ${
-        join(metaFolder, setAsideIn)
-      }`;
+      const folder = join(metaFolder, setAsideIn);
+      const line = `its files on this node differed from the owner's, and were set aside in ${folder}`;
       // A tail has no protected write that the owner lacks.
       log(isTail(setAsideIn) ? line : `warn: ${line}`);
     }

@@ -6,12 +6,11 @@ export function assertOwn(app: AppNames, owners: readonly ServiceOwner[], action
   const taken = owners.filter((owner) => withoutStage(owner.app) !== app.name);
   const [first] = taken;
   if (first === undefined) return;
+  const owner = withoutStage(first.app);
   throw new CellError(
     "ALREADY_EXISTS",
     `${action}: ${taken.map(ownerText).join("; ")}. ${ownNameAdvice(app, first.service)}\n` +
-      `Only if this folder is that application, renamed or in another checkout, write: [app] name = "${
-        withoutStage(first.app)
-      }"`,
+      `Only if this folder is that application, renamed or in another checkout, write: [app] name = "${owner}"`,
   );
 }
 

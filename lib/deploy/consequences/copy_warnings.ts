@@ -47,11 +47,10 @@ export function neededCopyWarnings(kept: readonly KeptService[], nodeId: string)
     const own = copies.find((copy) => copy.nodeId === nodeId && copy.isCurrent);
     const others = copies.filter((copy) => copy !== own && copy.isCurrent && copy.isLive);
     if (own === undefined || others.length > 1) return [];
-    return others.length === 0
+    const other = others[0]?.node;
+    return other === undefined
       ? `${own.node} has the only current copy of the data of ${name}, which does not run without it. See cell data ${name}`
-      : `without ${own.node}, only ${
-        others[0]!.node
-      } has the data of ${name}. Unless it has stay_up or min_copies is 1, its writes stop ` +
-        `until there is a second copy, or you run: cell data takeover ${name}`;
+      : `without ${own.node}, only ${other} has the data of ${name}. Unless it has stay_up or min_copies is 1, its ` +
+        `writes stop until there is a second copy, or you run: cell data takeover ${name}`;
   });
 }

@@ -15,9 +15,7 @@ export function droppedVolumeWarnings(service: string, changes: readonly DeployC
   }
   const dropped = before.filter((path) => !after.some((kept) => `${path}/`.startsWith(`${kept}/`)));
   return dropped.map((path) =>
-    `${service} drops the volume ${path}. Its files stay in data/${service}/${
-      volumeFolder(path)
-    }, and the program no ` +
-    `longer sees them. To keep it: [cell] volumes = ${JSON.stringify([...after, ...dropped])}`
+    `${service} drops the volume ${path}. Its files stay in data/${service}/${volumeFolder(path)}, and the ` +
+    `program no longer sees them. To keep it: [cell] volumes = ${JSON.stringify([...after, ...dropped])}`
   );
 }

@@ -22,9 +22,8 @@ function warnOfFilesLeft(context: Reporter, before: KeptService, after: KeptServ
     return wanted > 0 && (now?.hasData ?? hasData) && (now === undefined || now.state === "leaving");
   }).map(({ node }) => node);
   if (left.length === 0) return;
-  const text = `${service} leaves its files behind on ${
-    nameList(left)
-  }: they stay in data/${service}, and are not in use`;
+  const nodes = nameList(left);
+  const text = `${service} leaves its files behind on ${nodes}: they stay in data/${service}, and are not in use`;
   report(context, "files-left-behind", service, text);
 }
 
@@ -34,11 +33,8 @@ export function warnOfSeparateFiles(context: Reporter, before: KeptService, afte
   const chosen = after.holders.filter(({ wanted }) => wanted > 0);
   const added = chosen.filter(({ nodeId }) => nodeId !== home?.nodeId).map(({ node }) => node);
   if (!home?.hasData || others.length > 0 || added.length === 0 || added.length === chosen.length) return;
-  const text =
-    `${after.name} has files on ${home.node}, and starts without them on ${
-      nameList(added)
-    }. Each node keeps files of ` +
-    `its own, so callers see different data. To undo this: cell scale ${after.name} 1`;
+  const text = `${after.name} has files on ${home.node}, and starts without them on ${nameList(added)}. Each node ` +
+    `keeps files of its own, so callers see different data. To undo this: cell scale ${after.name} 1`;
   report(context, "files-separate", after.name, text);
 }
 
@@ -46,10 +42,8 @@ export function warnOfSeparateFiles(context: Reporter, before: KeptService, afte
 export function warnOfUnmigratedFiles(context: Reporter, { name, holders }: KeptService): void {
   const chosen = holders.filter(({ wanted }) => wanted > 0);
   if (chosen.length < 2 || !chosen.some(({ hasData }) => hasData)) return;
-  const text =
-    `${name} has its own folder on each of ${
-      nameList(chosen.map(({ node }) => node))
-    }, and before_release runs on only one. ` +
+  const nodes = nameList(chosen.map(({ node }) => node));
+  const text = `${name} has its own folder on each of ${nodes}, and before_release runs on only one. ` +
     `To change the files of another: cell exec ${name} --on NODE -- COMMAND`;
   report(context, "files-unmigrated", name, text);
 }

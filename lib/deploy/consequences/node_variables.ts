@@ -34,11 +34,10 @@ export async function nodeVariableWarnings(
     isDatabaseNew && keys.includes(VARIABLE_PREFIX + name) && !hidden.includes(name)
   );
   const where = config.cluster?.where === undefined ? kept?.where ?? [] : [];
+  const conditions = where.join(",");
   return [
     where.length > 0 &&
-    `the next deploy drops --where ${
-      where.join(",")
-    } of ${service}. To keep it, write it below [cell.cluster] in ${file}`,
+    `the next deploy drops --where ${conditions} of ${service}. To keep it, write it below [cell.cluster] in ${file}`,
     ...replaced.map((name) =>
       `${service} has its own ${name}. The next deploy replaces it with that of the new, empty database. ` +
       `To keep the old one until the rows are copied, make it a secret: cell secret set ${service} ${name}`

@@ -26,23 +26,15 @@ export async function warnOfNodes(
 
 /** Warns if a service lost ports in its last change, or was restarted to regain them. */
 export async function warnOfPorts(context: Context, service: string): Promise<void> {
-  const warning = await queryAdvice(
-    context,
-    service,
-    `whether ${service} has lost a port`,
-    context.agent.portNews(service),
-  );
+  const question = `whether ${service} has lost a port`;
+  const warning = await queryAdvice(context, service, question, context.agent.portNews(service));
   if (warning !== null) report(context, "port-lost", service, `${service}: ${warning}`);
 }
 
 /** Warns if a service that allows "*@*" is offered to nobody. */
 export async function warnOfNoOffer(context: Context, service: string, { allow }: ServiceConfig): Promise<void> {
   if (!allow?.includes(ANYONE)) return;
-  const warning = await queryAdvice(
-    context,
-    service,
-    `whether ${service} is offered`,
-    context.agent.offerNews(service),
-  );
+  const question = `whether ${service} is offered`;
+  const warning = await queryAdvice(context, service, question, context.agent.offerNews(service));
   if (warning !== null) report(context, "not-offered", service, `${service}: ${warning}`);
 }

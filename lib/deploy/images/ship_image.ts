@@ -76,10 +76,8 @@ async function receiversOf({ agent }: Context, { target, request }: PreviewedRel
   const nodes = await agent.imageNodes(request.service, conditions, request.where);
   const alive = (await agent.members()).filter(({ state }) => state === "alive");
   // Before the cluster's first image, the labels do not yet say which nodes can run one.
-  const answers = await askNodes(
-    alive.filter((one) => nodes.some(({ id }) => id === one.id)),
-    (one) => one.unfitFor(conditions),
-  );
+  const candidates = alive.filter((one) => nodes.some(({ id }) => id === one.id));
+  const answers = await askNodes(candidates, (one) => one.unfitFor(conditions));
   return answers.filter(({ value }) => !value).map(({ member, error }) => (
     { ...member, isChosen: error === undefined && nodes.some(({ id, isChosen }) => id === member.id && isChosen) }
   ));

@@ -79,11 +79,8 @@ export async function prepareSources(
     const build = builds[index];
     if (build !== undefined && due.delete(buildKey(build))) await buildOnce(build, output);
     if (build !== undefined && isInApp && isTypeScript(source, name, stage)) await installForTypes(build, output);
-    await context.provideDependencies(source, name && shortName(name, { app }), {
-      dryRun,
-      node: on,
-      isDeferred: isInApp,
-    });
+    const short = name && shortName(name, { app });
+    await context.provideDependencies(source, short, { dryRun, node: on, isDeferred: isInApp });
   }
   return builds;
 }

@@ -8,11 +8,8 @@ import type { Release } from "../model/mod.ts";
 /** Returns a warning if a service's build has made files that its code may need, and its package lacks. */
 export async function leftOutOfBuild(build: Build, built: BuiltPackage, release: Release): Promise<string[]> {
   const { config } = built;
-  const source = serviceSource(
-    typeof release.source === "string" ? release.source : built.folder!,
-    release.name,
-    release.stage,
-  );
+  const path = typeof release.source === "string" ? release.source : built.folder!;
+  const source = serviceSource(path, release.name, release.stage);
   const { image, http } = programSettings(config);
   // A site has only its static folder, and the mounts of an image have a warning of their own.
   if (source.kind === "site" || image !== undefined) return [];

@@ -5,7 +5,7 @@ export { assertImagesKept } from "./kept_image.ts";
 export { checkNativeCode } from "./native_check.ts";
 export { type NodeMachine, nodeMachines } from "./node_machines.ts";
 export { requestOf, sizeOf } from "./request.ts";
-export { namingBreaks, refusalOf, startRole } from "./submit.ts";
+export { breakingError, namingBreaks, refusalOf, startRole } from "./submit.ts";
 export { unreadAppEnvFiles } from "./unread_env_file.ts";
 export { sendPackage, storedFiles } from "./upload.ts";
 export { askOfDeployed, deployedImports } from "./deployed_package.ts";

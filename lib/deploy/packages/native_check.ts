@@ -1,5 +1,5 @@
 import { normalize } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { abridged, CellError } from "../../base/mod.ts";
 import { type BuildTarget, imageTarget, interpretersOf, misfitOf } from "../../project/build/mod.ts";
 import { type BuiltPackage, programSettings, runsOn } from "../../package/mod.ts";
 import { type Context, type DeployOptions, report, type Reporter } from "../model/mod.ts";
@@ -52,8 +52,7 @@ export function assertFit(
   if (misfits.length === 0) return;
   const fatal = misfits.filter(({ isRequired }) => isRequired);
   const isRefused = new Set(fatal.map(({ target }) => target)).size >= (needed === "all" ? 1 : targets.length);
-  const lines = (isRefused ? fatal : misfits).map(({ text }) => text);
-  if (lines.length > LINES_MAX) lines.push(`and ${lines.splice(LINES_MAX).length} more`);
+  const lines = abridged((isRefused ? fatal : misfits).map(({ text }) => text), LINES_MAX);
   const advice = needed === "some" ? ADVICE : "The build has made no files for these nodes. " +
     "Use a version with prebuilt files, leave the nodes out with [cell.cluster] where, or name unused files in [cell] exclude";
   const text = `${service}: ${lines.join(";\n  ")}.\n${advice}`;

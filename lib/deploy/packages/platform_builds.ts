@@ -69,10 +69,8 @@ export async function buildForPlatforms(context: Context, services: readonly Pla
   return await Array.fromAsync(services, async (service) => {
     const parts = jobs.filter((job) => job.service === service)
       .map(({ target }): TargetPackage => ({ target, built: packages.get(target)! }));
-    return joinPackages(
-      parts,
-      service.build.image ? await (await import("../images/mod.ts")).joinImages(parts) : undefined,
-    );
+    const images = service.build.image ? await (await import("../images/mod.ts")).joinImages(parts) : undefined;
+    return joinPackages(parts, images);
   });
 }
 

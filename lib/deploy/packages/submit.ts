@@ -1,5 +1,5 @@
 /** Hands a request to an agent, and explains its refusal of breaking changes. */
-import { CellError, withReason } from "../../base/mod.ts";
+import { CellError, counted, withReason } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 import { MOVED_NAMES_ADVICE } from "../../service/proxy_protocol/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
@@ -31,17 +31,15 @@ export async function namingBreaks<Answer>(
     const { changes, release, isSameSpecies } = refusal;
     context.emit({ kind: "breaking-changes", changes });
     const breaking = changes.filter(({ compatible }) => !compatible).length;
-    throw withReason(
-      new CellError(
-        "FAILED_PRECONDITION",
-        `${release === undefined ? "" : `release ${release} of `}${service} has callers that ${breaking} ${
-          breaking === 1 ? "change breaks" : "changes break"
-        }. ${isSameSpecies ? MOVED_NAMES_ADVICE : ADVICE}`,
-        { cause: error },
-      ),
-      { kind: "breaking-changes" },
-    );
+    const subject = release === undefined ? service : `release ${release} of ${service}`;
+    const fact = `${subject} has callers that ${counted(breaking, "change breaks", "changes break")}`;
+    throw breakingError(`${fact}. ${isSameSpecies ? MOVED_NAMES_ADVICE : ADVICE}`, { cause: error });
   }
+}
+
+/** The error of a release that would break its callers. */
+export function breakingError(message: string, options?: { cause: unknown }): CellError {
+  return withReason(new CellError("FAILED_PRECONDITION", message, options), { kind: "breaking-changes" });
 }
 
 /**

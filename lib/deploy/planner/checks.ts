@@ -1,4 +1,3 @@
-import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn } from "../app/mod.ts";
@@ -18,7 +17,7 @@ import { checkJoining } from "./joining_services.ts";
 import { checkMixedMachines } from "./mixed_machines.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
-import { checkPublicPorts } from "./public_ports.ts";
+import { checkPublicPorts, exclusiveClaims } from "./public_ports.ts";
 import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
 import { checkGuardChanges } from "./site_guards.ts";
@@ -163,17 +162,9 @@ function isOnItsNodes(target: Target): boolean {
 
 /** Throws if two of the packages claim the same host and path. The agent only checks against deployed releases. */
 function checkHosts(_: Context, { scope, packages }: Draft): void {
-  const owners = new Map<string, string>();
+  const claim = exclusiveClaims(scope);
   for (const { service, config } of packages) {
     const { http } = programSettings(config);
-    for (const site of new Set(claimedHosts(http).map((host) => host + http!.path))) {
-      if (owners.has(site)) {
-        throw new CellError(
-          "ALREADY_EXISTS",
-          `deploying ${scope?.app}: both ${owners.get(site)} and ${service} claim ${site}`,
-        );
-      }
-      owners.set(site, service);
-    }
+    for (const site of new Set(claimedHosts(http).map((host) => host + http!.path))) claim(service, site);
   }
 }

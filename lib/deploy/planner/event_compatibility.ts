@@ -81,19 +81,13 @@ async function needsProblems(context: Context, { service, events, eventPlaces }:
   const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
   const answers = (await askNodes(others, (node) => node.capacity())).map(({ value }) => value);
   const nodes = [own, ...answers.filter((answer) => answer !== undefined)];
-  const problems = large.filter(([, handler]) => !nodes.some((node) => fits(handler, node))).map((
-    [method, handler],
-  ) => ({
-    ...eventPlaces.handles[method]!.needs!,
-    path: method,
-    message: tooLarge(handler, nodes),
-    hint: "",
-  }));
+  const problems = large.flatMap(([method, handler]) => {
+    if (nodes.some((node) => fits(handler, node))) return [];
+    return [{ ...eventPlaces.handles[method]!.needs!, path: method, message: tooLarge(handler, nodes), hint: "" }];
+  });
   if (!answers.includes(undefined)) return problems;
-  const texts = problemLines(
-    problems.map((problem) => ({ ...problem, hint: "some nodes did not report their CPU and memory" })),
-  );
-  report(context, "capacity-unknown", service, texts);
+  const hint = "some nodes did not report their CPU and memory";
+  report(context, "capacity-unknown", service, problemLines(problems.map((problem) => ({ ...problem, hint }))));
   return [];
 }
 
@@ -108,8 +102,6 @@ function tooLarge({ needs = {} }: Handling, nodes: readonly Capacity[]): string 
   const order = (a: Capacity, b: Capacity): number =>
     (needs.memoryBytes === undefined ? 0 : b.memoryBytes - a.memoryBytes) || b.cores - a.cores;
   const { cores, memoryBytes } = nodes.toSorted(order)[0]!;
-  return `needs: no node has ${sizeText(needs.cpu, needs.memoryBytes)}; the largest has ${
-    sizeText(cores, memoryBytes)
-  }. ` +
-    'Example: needs: { cpu: 0.5, memory: "256MB" }';
+  const [needed, largest] = [sizeText(needs.cpu, needs.memoryBytes), sizeText(cores, memoryBytes)];
+  return `needs: no node has ${needed}; the largest has ${largest}. Example: needs: { cpu: 0.5, memory: "256MB" }`;
 }

@@ -23,9 +23,8 @@ export async function checkSecrets({ agent, remote }: Context, draft: Draft): Pr
   }))).flat();
   if (commands.length === 0) return;
   const how = remote?.hostOption === undefined ? "" : ", with the same --remote";
-  const headline = `${
-    counted(commands.length, "secret is", "secrets are")
-  } missing, so nothing was changed. Run${how}:`;
+  const count = counted(commands.length, "secret is", "secrets are");
+  const headline = `${count} missing, so nothing was changed. Run${how}:`;
   const advice = await composeAdvice(draft, services[0]!.folder);
   const message = [[headline, ...commands].join("\n  "), ...advice].join("\n");
   throw withReason(new CellError("FAILED_PRECONDITION", message), { kind: "missing-secrets" });

@@ -81,16 +81,8 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
   await summarize(context, previewed, steps);
   const { services, app } = previewed;
   const owned = held.move();
-  return {
-    steps,
-    findings,
-    services,
-    options,
-    beganAtMs,
-    app,
-    lock,
-    [Symbol.asyncDispose]: () => owned.disposeAsync(),
-  };
+  const release = (): Promise<void> => owned.disposeAsync();
+  return { steps, findings, services, options, beganAtMs, app, lock, [Symbol.asyncDispose]: release };
 }
 
 /** Returns the application, also around a single service, if a service of this deploy lists a generated secret. */

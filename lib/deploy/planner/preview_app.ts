@@ -1,4 +1,4 @@
-import { CellError, fullName, mapConcurrent, nameList, withReason } from "../../base/mod.ts";
+import { CellError, fullName, mapConcurrent, nameList } from "../../base/mod.ts";
 import { planDeploy, type ServiceLinks } from "../../project/app/mod.ts";
 import {
   type BuiltPackage,
@@ -20,7 +20,7 @@ import {
   report,
   type Reporter,
 } from "../model/mod.ts";
-import { refusalOf } from "../packages/mod.ts";
+import { breakingError, refusalOf } from "../packages/mod.ts";
 import { previewRelease } from "../targets/mod.ts";
 import { type FindingCode, keptFindings, lineOf } from "../../service/findings/mod.ts";
 import type { AppOverview, PlannedService } from "./draft.ts";
@@ -117,19 +117,11 @@ async function previewService(
     const callers = callersOf(service, await outside(), changes);
     if (callers.length > 0) {
       const why = `the new types of ${service} break ${nameList(callers)}, which this deploy does not replace`;
-      throw withReason(new CellError("FAILED_PRECONDITION", `${why}. Nothing was changed. --force deploys it anyway`), {
-        kind: "breaking-changes",
-      });
+      throw breakingError(`${why}. Nothing was changed. --force deploys it anyway`);
     }
     if (!options.breaking) {
-      throw withReason(
-        new CellError(
-          "FAILED_PRECONDITION",
-          `the new types of ${service} would break callers that use connect(), a gateway or a generated client. ` +
-            "Nothing was changed. If it has none, add --breaking",
-        ),
-        { kind: "breaking-changes" },
-      );
+      const why = `the new types of ${service} would break callers that use connect(), a gateway or a generated client`;
+      throw breakingError(`${why}. Nothing was changed. If it has none, add --breaking`);
     }
     const text = `${service} has breaking changes: calls with its old types fail until their callers are replaced`;
     report(context, "breaking-allowed", service, text);
@@ -145,16 +137,16 @@ function linksOf(
   const { uses, http, image } = programSettings(config);
   const { imports, remoteImports, stage, app } = packageManifest(sha256);
   const called = [...Object.keys({ ...imports, ...remoteImports }), ...uses, ...image?.after ?? []];
+  const claimed = claimedHosts(http);
+  const sameHosts = sites.filter(({ hosts, path }) =>
+    path === http?.path && hosts.some((one) => claimed.includes(one))
+  );
+  const samePorts = routes.filter(({ port }) => publicPortsOf(config).includes(port));
   return {
     name: service,
     calls: called.map((name) => fullName(name, { app, stage })),
     publishes: Object.keys(events.publishes),
     handles: Object.values(events.handles).map(({ on }) => on),
-    hostOwners: sites.filter(({ hosts, path }) =>
-      path === http?.path && hosts.some((host) => claimedHosts(http).includes(host))
-    )
-      .map((site) => site.service).concat(
-        routes.filter(({ port }) => publicPortsOf(config).includes(port)).map((route) => route.service),
-      ),
+    hostOwners: [...sameHosts, ...samePorts].map((one) => one.service),
   };
 }

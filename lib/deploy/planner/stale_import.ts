@@ -66,19 +66,15 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
 
   const shown = (path: string): string => shownPath(join(folder, path));
   const command = `cell import${shown(".") === "." ? "" : ` ${Bun.$.escape(shown("."))}`} --dry-run`;
+  const list = shown(composeFile ?? from);
   const warnings = services.filter(({ state }) => state === "new").map(({ path }) =>
-    `${shown(composeFile ?? from)} has a service that is not deployed, because there is no ${
-      shown(path)
-    }. To see that file: ${command}`
+    `${list} has a service that is not deployed, because there is no ${shown(path)}. To see that file: ${command}`
   );
   // The files of an earlier import cannot be compared, so only the times tell.
   const differing = files.filter(({ state }) => proposal.keepsFiles || state === "differs");
   if (differing.length > 0) {
-    const later = await laterFiles(
-      folder,
-      sources,
-      files.filter(({ state }) => state !== "new").map(({ path }) => path),
-    );
+    const present = files.filter(({ state }) => state !== "new").map(({ path }) => path);
+    const later = await laterFiles(folder, sources, present);
     const lacking = differing.filter(({ path, text }) => lacksLine(project.text(path) ?? "", text));
     // A line that was removed from a Compose file looks like one that the user has added to a cell.toml.
     const changed = [...later].filter(([path, leadMs]) =>
@@ -108,10 +104,9 @@ function unbuiltPackages(project: ProjectFolder, { files }: Import): string[] {
     return commands.flatMap((command) => {
       const path = PACKAGE_BUILD.exec(command.join("\0"))?.[1];
       if (path === undefined || text.includes(path)) return [];
+      const config = shownPath(join(project.path, file));
       return `nothing builds the workspace package ${path}, so the deploy packs its last build. ` +
-        `Add this after the install in [cell] build of ${shownPath(join(project.path, file))}: ${
-          JSON.stringify(command)
-        }`;
+        `Add this after the install in [cell] build of ${config}: ${JSON.stringify(command)}`;
     });
   });
 }

@@ -8,12 +8,10 @@ export function stepsOf(draft: Draft, secretSteps: readonly Step[]): Step[] {
   const { app, services } = draft;
   const named = (name: string): PlannedService => services.find(({ built }) => built.service === name)!;
   const waves = app?.order.steps.map((names) => names.map(named)) ?? [services];
+  const images = services.filter(({ built }) => programSettings(built.config).image);
   return [
     // An unchanged service is included, so that a deploy brings back a local image that the nodes have lost.
-    ...services.filter(({ built }) => programSettings(built.config).image).map((release): Step => ({
-      kind: "ship-image",
-      release,
-    })),
+    ...images.map((release): Step => ({ kind: "ship-image", release })),
     ...dependencySteps(draft),
     // An application founds the store first, or else two services of one wave would both found it.
     ...app === undefined ? [] : storeSteps(waves.flat()),

@@ -86,17 +86,14 @@ function areImagePeers({ network = [] }: AppNames, caller: string, { name, confi
 function outsideUses({ app, names, services, stage }: AppScope): string[] {
   const outside = new Set<string>();
   for (const { name, config } of services) {
-    for (const used of programSettings(config).uses) {
+    const { uses, image } = programSettings(config);
+    const isPeer = (other: ScopedService): boolean => image !== undefined && areImagePeers(names, name, other);
+    for (const used of uses) {
       const sibling = services.find(({ service }) => service === fullName(used, { app: names, stage }));
       if (sibling === undefined) outside.add(used);
-      else if (
-        !takesConnections(programSettings(sibling.config)) &&
-        !(programSettings(config).image && areImagePeers(names, name, sibling))
-      ) {
-        throw new CellError(
-          "INVALID_ARGUMENT",
-          `deploying ${app}: ${name} uses ${used}, which has no [cell.tcp] or [cell.http]`,
-        );
+      else if (!takesConnections(programSettings(sibling.config)) && !isPeer(sibling)) {
+        const why = `${name} uses ${used}, which has no [cell.tcp] or [cell.http]`;
+        throw new CellError("INVALID_ARGUMENT", `deploying ${app}: ${why}`);
       }
     }
   }

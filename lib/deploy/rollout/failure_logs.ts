@@ -14,13 +14,9 @@ const ANSWER_MS_MAX = 10 * SECOND;
 export async function withFailureLogs(kept: KeptService, release?: number): Promise<KeptService> {
   const { name, undone } = kept;
   const asked = kept.holders.filter(({ state, reason }) => state === "failed" && reason !== null).slice(0, ASKED_MAX);
-  const nodeStatuses = Promise.all(
-    kept.holders.map(async (nodeStatus) =>
-      asked.includes(nodeStatus)
-        ? { ...nodeStatus, reason: await wholeReason(name, nodeStatus.node, nodeStatus.reason!) }
-        : nodeStatus
-    ),
-  );
+  const nodeStatuses = Promise.all(kept.holders.map(async (one) => {
+    return asked.includes(one) ? { ...one, reason: await wholeReason(name, one.node, one.reason!) } : one;
+  }));
   const isOwn = undone !== null && undone.release === release;
   return {
     ...kept,

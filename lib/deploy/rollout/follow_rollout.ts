@@ -172,10 +172,9 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
  */
 function assertComplete(kept: KeptService): void {
   if (isOnlyFar(kept)) return;
-  const behind = nodesIn(kept, "skipped", "missing", "failed").filter(({ node }) => !kept.bundleNodes?.includes(node));
-  const farReplicas = sum(
-    kept.holders.filter(({ node }) => kept.bundleNodes?.includes(node)).map(({ wanted }) => wanted),
-  );
+  const isFar = ({ node }: { node: string }): boolean => kept.bundleNodes?.includes(node) === true;
+  const behind = nodesIn(kept, "skipped", "missing", "failed").filter((holder) => !isFar(holder));
+  const farReplicas = sum(kept.holders.filter(isFar).map(({ wanted }) => wanted));
   const { name, release, problems } = kept;
   if (behind.length === 0 && (problems.length === 0 || kept.isStopped || kept.up + farReplicas >= kept.wanted)) return;
   const failed = nodesIn(kept, "failed");
@@ -183,17 +182,12 @@ function assertComplete(kept: KeptService): void {
   const how = failed.length > 0 ? `it fails on ${nodes}` : `it skipped ${nodes}`;
   const there = isOwn(kept) ? ` --on ${nodes}` : "";
   const lines = behind.length === 0 ? problems : behind.map(nodeReasonText);
-  throw new RolloutError(
-    [
-      `${name}: ${release === null ? "" : `release ${release}, `}${upText(kept)}${
-        behind.length === 0 ? "" : `, but ${how}`
-      }`,
-      ...lines.map((line) => `  ${line}`),
-      isOnOneNode(kept) && failed.length > 0
-        ? `${name} stays deployed: deploy it again when that is fixed, or forget it with cell rm ${name}${there}`
-        : "The cluster goes on trying; cell status --all shows how far it is.",
-    ].join("\n"),
-  );
+  const state = `${name}: ${release === null ? "" : `release ${release}, `}${upText(kept)}`;
+  const headline = behind.length === 0 ? state : `${state}, but ${how}`;
+  const advice = isOnOneNode(kept) && failed.length > 0
+    ? `${name} stays deployed: deploy it again when that is fixed, or forget it with cell rm ${name}${there}`
+    : "The cluster goes on trying; cell status --all shows how far it is.";
+  throw new RolloutError([headline, ...lines.map((line) => `  ${line}`), advice].join("\n"));
 }
 
 function isOnOneNode({ isPinned, holders }: KeptService): boolean {

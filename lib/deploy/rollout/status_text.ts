@@ -23,9 +23,8 @@ export function onNodesText(kept: KeptService, on: string | undefined): string {
 export function arrivalText({ parallel, canary }: Pick<KeepRequest, "parallel" | "canary">): string {
   if (parallel) return "rolls out beside the old species";
   if (canary === undefined) return "rolls out";
-  return `gets ${
-    formatPercentage(canary)
-  } of the cluster's calls, then rolls out unless it fails more often than the release before`;
+  const share = formatPercentage(canary);
+  return `gets ${share} of the cluster's calls, then rolls out unless it fails more often than the release before`;
 }
 
 /** The service's nodes that are in one of these states. */

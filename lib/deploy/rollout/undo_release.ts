@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, onNode } from "../../base/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { type Context, type PreviewedRelease, RolloutError } from "../model/mod.ts";
 import { settleSideRelease } from "./follow_rollout.ts";
@@ -14,7 +14,7 @@ export async function undoRelease(context: Context, release: PreviewedRelease): 
     !isNew && changes.some(({ key }) => key === "package" || key.startsWith("env."))
   );
   return await Promise.all(replacing.map(async ([node]) => {
-    const where = node === undefined ? "" : ` on ${node}`;
+    const where = onNode(node);
     try {
       await using other = node === undefined ? undefined : await connectToAgent({ node });
       const there = { ...context, agent: other ?? context.agent };

@@ -1,5 +1,6 @@
 import { nameList } from "../../base/mod.ts";
 import type { HeldSecret, SecretsBackup } from "../../service/agent_api/mod.ts";
+import { folderText } from "../app/mod.ts";
 
 /** The facts about one service of the application. */
 export interface ServiceFacts {
@@ -94,9 +95,7 @@ function existingData({ service, state, filesOn, backup }: ServiceFacts): string
   if (state === "shared") return `${service} is shared with production, and has production's value`;
   const rest = "which may depend on an earlier value";
   if (filesOn.length > 0) {
-    return `${service} has files in data/${service} on ${
-      nameList(filesOn)
-    }, ${rest}. To start it empty, move them away`;
+    return `${service} has files in ${folderText(service, filesOn)}, ${rest}. To start it empty, move them away`;
   }
   return backup?.state === "read" ? `${service} has a backup without it, ${rest}` : undefined;
 }

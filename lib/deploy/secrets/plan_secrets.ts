@@ -24,6 +24,7 @@ export async function planSecrets(
   { variables, dryRun, on }: DeployOptions,
 ): Promise<Step[]> {
   const { agent } = context;
+  const { generatedSecrets = [] } = scope.names;
   const isDeployed = (service: string): boolean => deployed.some((one) => one.service === service);
   const configs = new Map([...scope.services, ...deployed].map(({ service, config }) => [service, config]));
   const members = await membersOf(agent, scope.app);
@@ -35,12 +36,7 @@ export async function planSecrets(
   }));
   // A service that has left the folder may only have been renamed.
   const left = deployedMembers(members).filter((service) => !configs.has(service))
-    .map((service): SecretHolder => ({
-      service,
-      names: [...scope.names.generatedSecrets ?? []],
-      env: {},
-      backup: null,
-    }));
+    .map((service): SecretHolder => ({ service, names: [...generatedSecrets], env: {}, backup: null }));
   const found = await agent.findSecrets([...own, ...left]);
   const held = new Map(found.held.map((secret) => [secret.name, secret]));
   const lacksOf = ({ service, names }: SecretHolder): string[] =>

@@ -21,9 +21,7 @@ export function assertKeepsProduction(requests: readonly Named[], present: reado
   if (changed.size === 0) return;
   throw new CellError(
     "FAILED_PRECONDITION",
-    `the stage ${stage} needs another release of ${
-      nameList([...changed])
-    } than production runs, and a stage does not ` +
-      "change production. Use production's cell.lock, or first upgrade production: cell registry install",
+    `the stage ${stage} needs another release of ${nameList([...changed])} than production runs, and a stage ` +
+      "does not change production. Use production's cell.lock, or first upgrade production: cell registry install",
   );
 }

@@ -52,12 +52,8 @@ export async function connectToDestination(
       return { agent, on, target: await roleTarget({ ...context, agent }, source, name, options) };
     }
     if (config.cluster !== undefined) {
-      report(
-        context,
-        "cluster-table-unused",
-        name,
-        `[cell.cluster] of ${name} is not used, because --on names the node`,
-      );
+      const text = `[cell.cluster] of ${name} is not used, because --on names the node`;
+      report(context, "cluster-table-unused", name, text);
     }
     if (kept === null && !(await agent.whereabouts(name)).canPin) return { agent, on, target: { kind: "node" } };
     return await pinnedDestination(agent, kept, on);

@@ -19,11 +19,9 @@ export function hasPlacement({ source, stage }: Release, config: ServiceConfig, 
       );
     }
     if (!isAsked && stage === undefined && spread === undefined) return false;
+    const what = isAsked || spread ? "a service with placement" : "a stage";
     throw new UsageError(
-      `--on names a node, but the cluster chooses those of ${
-        isAsked || spread ? "a service with placement" : "a stage"
-      }. ` +
-        `To run it there: --where node=${on}`,
+      `--on names a node, but the cluster chooses those of ${what}. To run it there: --where node=${on}`,
     );
   }
   const isInConfig = config.cluster !== undefined || config.scaling?.nearMs !== undefined;
@@ -37,11 +35,8 @@ export function hasPlacement({ source, stage }: Release, config: ServiceConfig, 
     );
   }
   const size = sizeOf(options, config.cluster);
-  assertWithinBounds(
-    size.keep ?? size.replicas,
-    options.minReplicas ?? config.minReplicas,
-    options.maxReplicas ?? config.maxReplicas,
-  );
+  const { minReplicas = config.minReplicas, maxReplicas = config.maxReplicas } = options;
+  assertWithinBounds(size.keep ?? size.replicas, minReplicas, maxReplicas);
   return true;
 }
 

@@ -276,21 +276,15 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
 
   onDeadline(): void {
     const waitedMs = Math.round(this.fixedAt - this.startedAt);
-    this.abort(
-      withReason(
-        new CellError("DEADLINE_EXCEEDED", `${this.client.service}.${this.name} did not answer within ${waitedMs} ms`),
-        { kind: "late", service: this.client.service },
-      ),
-    );
+    const { service } = this.client;
+    const error = new CellError("DEADLINE_EXCEEDED", `${service}.${this.name} did not answer within ${waitedMs} ms`);
+    this.abort(withReason(error, { kind: "late", service }));
   }
 
   /** The caller's signal aborted. */
   handleEvent(): void {
-    this.abort(
-      new CellError("CANCELLED", `the call to ${this.client.service}.${this.name} was cancelled`, {
-        cause: this.signal?.reason,
-      }),
-    );
+    const message = `the call to ${this.client.service}.${this.name} was cancelled`;
+    this.abort(new CellError("CANCELLED", message, { cause: this.signal?.reason }));
   }
 
   grantCredit(bytes: number): void {
@@ -323,12 +317,9 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     if (streamParam === -1) return undefined;
     const source = this.args[streamParam];
     if (isStreamSource(source)) return source;
-    throw new CellError(
-      "INVALID_ARGUMENT",
-      `calling ${name}: args[${streamParam}]: expected an AsyncIterable, found ${
-        source === null ? "null" : typeof source
-      }`,
-    );
+    const found = source === null ? "null" : typeof source;
+    const message = `calling ${name}: args[${streamParam}]: expected an AsyncIterable, found ${found}`;
+    throw new CellError("INVALID_ARGUMENT", message);
   }
 
   /** Sends the caller's stream until it ends, the server has enough, or it breaks. */
@@ -342,14 +333,11 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     try {
       if (await this.outgoing.run(source)) this.client.connection.sendEnd(this);
     } catch (thrown) {
+      if (thrown instanceof CellError) return this.abort(thrown);
       const cause = thrown instanceof Error ? thrown : new Error(String(thrown));
-      this.abort(
-        thrown instanceof CellError ? thrown : new CellError(
-          "CANCELLED",
-          `the call to ${this.client.service}.${this.name} was cancelled: its stream threw: ${cause.message}`,
-          { cause },
-        ),
-      );
+      const message =
+        `the call to ${this.client.service}.${this.name} was cancelled: its stream threw: ${cause.message}`;
+      this.abort(new CellError("CANCELLED", message, { cause }));
     }
   }
 

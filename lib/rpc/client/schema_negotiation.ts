@@ -151,12 +151,9 @@ const HELLO_SAMPLE: Hello = {
 function parseHello(answer: unknown): Hello {
   const fields = (typeof answer === "object" && answer !== null ? answer : {}) as { [name: string]: unknown };
   if (fields["protocol"] !== PROTOCOL_VERSION) {
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `the server speaks version ${
-        String(fields["protocol"])
-      } of the protocol, this client version ${PROTOCOL_VERSION}`,
-    );
+    const version = String(fields["protocol"]);
+    const message = `the server speaks version ${version} of the protocol, this client version ${PROTOCOL_VERSION}`;
+    throw new CellError("FAILED_PRECONDITION", message);
   }
   for (const [name, sample] of Object.entries(HELLO_SAMPLE)) {
     if (typeof fields[name] !== typeof sample) throw brokenAnswer("hello", `${name} as a ${typeof sample}`);

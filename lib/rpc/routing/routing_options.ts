@@ -80,9 +80,7 @@ export function routingProblem(name: keyof RoutingOptions, value: unknown): stri
     return `expected ${expected}, found ${typeof value === "object" ? "an object" : String(value)}`;
   }
   const near = didYouMean(value, names);
-  return `expected ${expected}, found ${JSON.stringify(value.slice(0, KEY_LENGTH_MAX))}${
-    near === "" ? "" : `.${near}`
-  }`;
+  return `expected ${expected}, found ${JSON.stringify(value.slice(0, KEY_LENGTH_MAX))}${near && `.${near}`}`;
 }
 
 /**

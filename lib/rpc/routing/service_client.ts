@@ -42,14 +42,8 @@ export class ServiceClient implements RemoteService {
     const connect = (endpoint: Endpoint) => this.#connect(endpoint);
     const routing = checkedRouting(defaults.routing ?? {});
     if (Object.keys(routing).length > 0) directory.avoidProxies?.();
-    this.#pool = new Pool({
-      service,
-      directory,
-      clock: new CoarseClock(),
-      connect,
-      pinned: defaults.schema?.species,
-      routing,
-    });
+    const pinned = defaults.schema?.species;
+    this.#pool = new Pool({ service, directory, clock: new CoarseClock(), connect, pinned, routing });
     this.#hedger = new Hedger(this.#pool, ({ name, args, options }) => this.#keyHash(name, args, options));
   }
 
@@ -257,10 +251,8 @@ export class ServiceClient implements RemoteService {
   #fallbackOf(connection: PooledConnection): Fallback {
     return {
       takeOver: (error, call) => {
-        const retried = this.#retried(
-          this.#callRequest(call.name, call.args, call.options, call.isUnread),
-          call.madeAt,
-        );
+        const request = this.#callRequest(call.name, call.args, call.options, call.isUnread);
+        const retried = this.#retried(request, call.madeAt);
         const { tried, running } = this.#hedger.hedgesOf(call) ?? {};
         if (running === undefined || isFinal(error)) return retried.again(error, connection, tried);
         return running.answer.catch((thrown: unknown) => retried.again(toCellError(thrown), running.connection, tried));
@@ -289,16 +281,9 @@ export class ServiceClient implements RemoteService {
     };
   }
 
-  #ask<T>(what: string, invoke: (client: RpcClient) => Promise<T>, method?: string): Promise<T> {
-    const request = {
-      what: `${what} ${this.service}`,
-      method,
-      isQuestion: true,
-      options: {},
-      canReplay: () => true,
-      invoke,
-    };
-    return this.#run(request);
+  #ask<T>(action: string, invoke: (client: RpcClient) => Promise<T>, method?: string): Promise<T> {
+    const what = `${action} ${this.service}`;
+    return this.#run({ what, method, isQuestion: true, options: {}, canReplay: () => true, invoke });
   }
 
   #run<T>(request: Request<T>): Promise<T> {

@@ -195,12 +195,11 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
   onOversized({ kind, method, callId }: Frame): void {
     this.onHeard();
     const { messageBytesMax } = this;
+    const what = kind === Kind.request ? "arguments" : "stream item";
+    const subject = `the ${what} of a call to ${this.server.describe(method)}`;
     const error = new CellError(
       "RESOURCE_EXHAUSTED",
-      `the ${kind === Kind.request ? "arguments" : "stream item"} of a call to ${
-        this.server.describe(method)
-      } have more ` +
-        `than ${messageBytesMax} bytes, the limit messageBytesMax of this server`,
+      `${subject} have more than ${messageBytesMax} bytes, the limit messageBytesMax of this server`,
       { data: { limit: "messageBytesMax", messageBytesMax, ...(kind === Kind.request && { started: false }) } },
     );
     const call = this.calls.get(callId);

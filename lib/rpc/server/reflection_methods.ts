@@ -63,13 +63,10 @@ export class ServerReflection {
         return this.server.statsWithTotals(this.args(bytes, start, end)[0] !== "counters");
       case Reflection.spans:
         return this.spans(peer, this.args(bytes, start, end)[0]);
-      default:
-        throw notStartedError(
-          "NOT_FOUND",
-          `method 0x${method.toString(16)} is not defined; from 0x${
-            REFLECTION_FIRST.toString(16)
-          } on they are reserved`,
-        );
+      default: {
+        const [found, first] = [method, REFLECTION_FIRST].map((index) => `0x${index.toString(16)}`);
+        throw notStartedError("NOT_FOUND", `method ${found} is not defined; from ${first} on they are reserved`);
+      }
     }
   }
 

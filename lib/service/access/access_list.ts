@@ -39,10 +39,9 @@ export function parseAccessList(patterns: readonly string[]): AccessList {
     else if (isServiceName(pattern)) names.add(pattern);
     else if (isPrefixPattern(pattern)) prefixes.push(pattern.slice(0, -1));
     else {
+      const found = JSON.stringify(pattern.slice(0, 80));
       throw unusable(
-        `expected a service's name ("trader") or the beginning of names and a * ("ops-*"), found ${
-          JSON.stringify(pattern.slice(0, 80))
-        }`,
+        `expected a service's name ("trader") or the beginning of names and a * ("ops-*"), found ${found}`,
       );
     }
   }

@@ -26,16 +26,11 @@ export function authorizer(
     const who = caller === COMMAND_SERVICE
       ? `commands at a shell and scripts (${COMMAND_SERVICE}), such as ${describeProcess(peer)},`
       : `${caller ?? nameless(peer)} (${describePeer(peer)})`;
-    const remedy = `add "${
-      caller ?? COMMAND_SERVICE
-    }" to ${ACCESS_KEY} in the cell.toml of ${service}, and deploy or run it again`;
-    return notStartedError(
-      "PERMISSION_DENIED",
-      `calling ${service}: ${who} may not, since its access list does not have ${
-        caller === COMMAND_SERVICE ? "them" : "it"
-      }. ` +
-        `If that is wrong, ${remedy}.`,
-    );
+    const entry = caller ?? COMMAND_SERVICE;
+    const why = `its access list does not have ${caller === COMMAND_SERVICE ? "them" : "it"}`;
+    const remedy = `add "${entry}" to ${ACCESS_KEY} in the cell.toml of ${service}, and deploy or run it again`;
+    const message = `calling ${service}: ${who} may not, since ${why}. If that is wrong, ${remedy}.`;
+    return notStartedError("PERMISSION_DENIED", message);
   };
 }
 
@@ -45,13 +40,8 @@ export function authorizer(
  */
 export function assertDeliverer(peer: Peer): void {
   if (peer.kind === "process" && originOf(peer)?.service() === NUCLEUS) return;
-  throw notStartedError(
-    "PERMISSION_DENIED",
-    `only the agent of this node delivers events, and ${
-      describePeer(peer)
-    } is not it: publish the event, or make a plain call`,
-    { retryable: true },
-  );
+  const why = `only the agent of this node delivers events, and ${describePeer(peer)} is not it`;
+  throw notStartedError("PERMISSION_DENIED", `${why}: publish the event, or make a plain call`, { retryable: true });
 }
 
 /**

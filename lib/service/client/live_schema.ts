@@ -49,12 +49,6 @@ async function newestInstance(
   const endpoints = idle === "leave"
     ? await directory.list(service)
     : await answerWithin(directory.find(service), START_MS_MAX) ?? [];
-  const isBetter = (one: Endpoint, other: Endpoint): boolean =>
-    (one.release ?? 0) === (other.release ?? 0)
-      ? one.distance < other.distance
-      : (one.release ?? 0) > (other.release ?? 0);
-  return endpoints.reduce<Endpoint | undefined>(
-    (best, other) => (best === undefined || isBetter(other, best) ? other : best),
-    undefined,
-  );
+  const releaseOf = ({ release }: Endpoint): number => release ?? 0;
+  return endpoints.toSorted((one, other) => releaseOf(other) - releaseOf(one) || one.distance - other.distance)[0];
 }

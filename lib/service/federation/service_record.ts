@@ -33,9 +33,7 @@ export function parseRecord(text: string): ServiceRecord | undefined {
   try {
     const { format, instances, relays } = JSON.parse(text) as ServiceRecord & { format: unknown };
     const record = bounded(instances, relays);
-    const words = record.instances.flatMap((
-      { instance, nodeId, species, endpoints },
-    ) => [instance, nodeId, species, ...endpoints]);
+    const words = record.instances.flatMap((one) => [one.instance, one.nodeId, one.species, ...one.endpoints]);
     const isWhole = [...words, ...record.relays].every((word) => typeof word === "string" && WORD.test(word)) &&
       record.instances.every(({ release }) => release === null || Number.isSafeInteger(release));
     return format === FORMAT && isWhole ? record : undefined;

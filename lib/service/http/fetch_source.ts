@@ -124,11 +124,8 @@ function checkedResponse(response: unknown): Response {
     throw new TypeError("fetch returned a Response whose body was read or sent before. Return a new one, or a clone");
   }
   if (response instanceof Response && response.status >= 200) return response;
-  const found = response instanceof Response
-    ? `the status ${response.status}`
-    : response === null
-    ? "null"
-    : typeof response;
+  const type = response === null ? "null" : typeof response;
+  const found = response instanceof Response ? `the status ${response.status}` : type;
   throw new TypeError(`expected a Response from fetch, found ${found}`);
 }
 

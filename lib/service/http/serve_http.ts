@@ -89,10 +89,8 @@ export function serveHttp(options: HttpOptions): HttpService {
 function sourceOf(source: HttpOptions["source"], log: (line: string) => void): Source {
   if (source === undefined) return NO_SOURCE;
   if ("exported" in source) return new FetchSource(source.exported, log);
-  return programSource(
-    { hostname: source.host ?? "127.0.0.1", port: source.port },
-    (message) => log(`warn: ${message}`),
-  );
+  const address = { hostname: source.host ?? "127.0.0.1", port: source.port };
+  return programSource(address, (message) => log(`warn: ${message}`));
 }
 
 function rateLimited(log: (line: string) => void): (line: string) => void {

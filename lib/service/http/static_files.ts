@@ -102,12 +102,8 @@ export class StaticFiles {
     const varies = size <= COMPRESSED_BYTES_MAX && size >= COMPRESSED_BYTES_MIN && COMPRESSIBLE.test(type);
     const encoding = varies && range === undefined ? chooseEncoding(headerOf(asked, "accept-encoding")) : undefined;
     const etag = `"${await this.#cache.hashOf(file)}${encoding === undefined ? "" : `-${encoding}`}"`;
-    const headers = [
-      "etag",
-      etag,
-      "cache-control",
-      file.isKept || this.#hashed.has(name) ? "max-age=31536000, immutable" : "no-cache",
-    ];
+    const isImmutable = file.isKept || this.#hashed.has(name);
+    const headers = ["etag", etag, "cache-control", isImmutable ? "max-age=31536000, immutable" : "no-cache"];
     if (varies) headers.push("vary", "Accept-Encoding");
     const required = headerOf(asked, "if-match")?.split(",").map((tag) => tag.trim());
     if (required?.every((tag) => tag !== etag && tag !== "*")) {

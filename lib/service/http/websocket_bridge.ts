@@ -32,16 +32,8 @@ export function openWebSocket(
 ): void {
   const key = crypto.getRandomValues(Buffer.alloc(16)).toString("base64");
   const headers = withoutHeaders(head.headers, (name) => HANDSHAKE_HEADER.test(name));
-  headers.push(
-    "connection",
-    "Upgrade",
-    "upgrade",
-    "websocket",
-    "sec-websocket-version",
-    "13",
-    "sec-websocket-key",
-    key,
-  );
+  headers.push("connection", "Upgrade", "upgrade", "websocket");
+  headers.push("sec-websocket-version", "13", "sec-websocket-key", key);
   new Exchange(owner, { ...head, headers }, NO_BYTES, reply, (response, connection, rest) => {
     if (headerOf(response.headers, "sec-websocket-accept") !== Bun.SHA1.hash(key + ACCEPT_SUFFIX, "base64")) {
       throw new Error("its sec-websocket-accept does not match the key");

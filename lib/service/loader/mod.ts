@@ -23,5 +23,5 @@ export { resolveSourceFile } from "./resolve_source_file.ts";
 export { setRuntimeOptions, tsconfigText } from "./runtime_tsconfig.ts";
 export { explainUnknownServices } from "./explain_unknown_service.ts";
 export { scanImports } from "./scan_imports.ts";
-export { aliasOf, installedModules, installModules } from "./virtual_modules.ts";
+export { aliasOf, installedModules, installModules, type ModulesOptions } from "./virtual_modules.ts";
 export { initializeThread, passModulesToThreads } from "./worker_threads.ts";

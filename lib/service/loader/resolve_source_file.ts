@@ -17,11 +17,8 @@ export function resolveSourceFile(file: string): string {
   } catch (error) {
     if (errorCode(error) === "EACCES") {
       const user = describeUser(effectiveUserId());
-      throw refused(
-        file,
-        `this command runs as ${user}, who may not read it. Open the file and its folders to that user.`,
-        error,
-      );
+      const why = `this command runs as ${user}, who may not read it. Open the file and its folders to that user.`;
+      throw refused(file, why, error);
     }
     if (errorCode(error) !== "ENOENT") throw refused(file, (error as Error).message, error);
     const near = didYouMean(basename(path), sourcesIn(dirname(path)));

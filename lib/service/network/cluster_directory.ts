@@ -225,13 +225,8 @@ export class ClusterDirectory implements Directory {
     const services = names instanceof CellError ? [] : names;
     const others = members instanceof CellError ? [] : members.filter(({ isSelf }) => !isSelf);
     const silent = others.filter(({ state }) => SILENT.has(state)).map(({ name }) => name);
-    return serviceNotFound({
-      service,
-      here,
-      services,
-      silent,
-      wasAsked: others.some(({ state }) => state === "alive"),
-    });
+    const wasAsked = others.some(({ state }) => state === "alive");
+    return serviceNotFound({ service, here, services, silent, wasAsked });
   }
 }
 

@@ -18,11 +18,9 @@ export interface CredentialsHold {
 
 /** Takes a reference to this process's credentials for the subject `who`. Concurrent users share one key. */
 export function holdCredentials(agent: NodeAgent, who: CertificateSubject): CredentialsHold {
-  const held = heldOf.get(agent) ?? new Map<string, Held>();
-  heldOf.set(agent, held);
+  const held = heldOf.getOrInsert(agent, new Map());
   const key = `${who.service}/${who.instance}`;
-  const shared: Held = held.get(key) ?? { credentials: ProcessCredentials.begin(agent, who), count: 0 };
-  held.set(key, shared);
+  const shared = held.getOrInsertComputed(key, () => ({ credentials: ProcessCredentials.begin(agent, who), count: 0 }));
   shared.count++;
   let isHeld = true;
   return {

@@ -64,12 +64,8 @@ async function dialRelayed(
   const { trust } = await own.ready();
   const relayLink = await dialAgentAt(route, expect.node, own, signal);
   const onward = through === undefined ? undefined : expect.node;
-  const { pipe, ref, unref, stopping } = relayedPipe(
-    relayLink,
-    shortId(through ?? expect.node),
-    expect.instance,
-    onward,
-  );
+  const relay = shortId(through ?? expect.node);
+  const { pipe, ref, unref, stopping } = relayedPipe(relayLink, relay, expect.instance, onward);
   const credentials = () => own.certificate!.credentials;
   const link = await dialTls({ host, port, pipe, credentials, trust, expect, rttMs, signal, registry: dialed });
   return Object.assign(link, { pathRttMs: rttMs?.(), ref, unref, stopping, transport: "relay" as const });

@@ -35,9 +35,8 @@ export function localLaunch(
 function searchPath(folder: string): string {
   const binaries = join(folder, "node_modules", ".bin");
   const ofPython = pythonFolders(folder).map((name) => join(folder, name, "bin"));
-  return [...[binaries, ...ofPython].filter((path) => existsSync(path)), process.env["PATH"] ?? "/usr/bin:/bin"].join(
-    delimiter,
-  );
+  const own = [binaries, ...ofPython].filter((path) => existsSync(path));
+  return [...own, process.env["PATH"] ?? "/usr/bin:/bin"].join(delimiter);
 }
 
 /** The relative folders of `PYTHONPATH` that a build has made Python environments. */
@@ -86,8 +85,7 @@ export function assertInterpreter(path: string, folder: string): void {
 }
 
 function headOf(path: string): string {
-  const file = openSync(path, "r");
+  using file = ownedFile(openSync(path, "r"));
   const head = Buffer.alloc(SHEBANG_BYTES_MAX);
-  using _ = ownedFile(file);
-  return head.toString("utf8", 0, readSync(file, head));
+  return head.toString("utf8", 0, readSync(file.fd, head));
 }

@@ -101,10 +101,8 @@ async function statusAt(host: string, port: number): Promise<number | null | und
   if (socket === undefined) return undefined;
   socket.write("GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
   const first = new Promise<string>((resolve) => {
-    socket.once("data", (bytes) => resolve(String(bytes))).once("end", () => resolve("")).once(
-      "error",
-      () => resolve(""),
-    );
+    socket.once("data", (bytes) => resolve(String(bytes)));
+    for (const event of ["end", "error"]) socket.once(event, () => resolve(""));
   });
   const answer = await answerWithin(first, ANSWER_MS_MAX);
   socket.destroy();

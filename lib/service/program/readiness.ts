@@ -73,15 +73,8 @@ export async function listeningPort(
   const excluded = Object.values(ports).filter((target) => target !== "{port}");
   const signal = AbortSignal.any([ended, startDeadline]);
   const patienceMs = Math.min(options.startTimeoutMs / 2, PORT_PATIENCE_MS_MAX);
-  const port = await findPort({
-    host: container!.host,
-    table,
-    exposed: container!.exposedPorts,
-    excluded,
-    tree,
-    signal,
-    patienceMs,
-  });
+  const { host, exposedPorts: exposed } = container!;
+  const port = await findPort({ host, table, exposed, excluded, tree, signal, patienceMs });
   if (ended.aborted) throw startFailure(`${ended.reason}${child.advice}`, options);
   if (port === undefined) throw lateStart(noPortText({ tree }), options);
   log(`[cell.${table}] names no port, and the image listens at ${port}. With port = ${port} there, it starts sooner`);

@@ -99,14 +99,8 @@ export async function startProgram(
     .finally(() => options.flushOutput());
   for (const mistake of await targets?.mistakes() ?? []) log(`warn: a public port leads nowhere: ${mistake}`);
   const traffic = { servesPeers: options.mustListen === true };
-  const own = {
-    traffic,
-    container,
-    main: isServer ? port : undefined,
-    targets,
-    tree,
-    startTimeoutMs: options.startTimeoutMs,
-  };
+  const main = isServer ? port : undefined;
+  const own = { traffic, container, main, targets, tree, startTimeoutMs: options.startTimeoutMs };
   return {
     ...front,
     ...front.laterCheck && { check: front.laterCheck },
@@ -233,12 +227,8 @@ async function frontOf(
     const { tcpHandlers } = await import("../tcp/mod.ts");
     const { unnoticedCheck } = await import("./unnoticed_check.ts");
     const check: HealthCheck = (signal) => tcpProblem(port!, signal);
-    return {
-      handlers: isTcp ? tcpHandlers(port!.port, port!.host) : {},
-      check,
-      laterCheck: unnoticedCheck(port!, check),
-      usesPort: true,
-    };
+    const handlers = isTcp ? tcpHandlers(port!.port, port!.host) : {};
+    return { handlers, check, laterCheck: unnoticedCheck(port!, check), usesPort: true };
   }
   if (http === undefined) return { handlers: {} };
   const exported = exports?.["default"];

@@ -31,11 +31,8 @@ export interface ProgramReport {
  * so invalid values are dropped.
  */
 export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
-  const { problem, maintenanceMs, exposed, hadCleanStart, servesPeers, port, otherPorts, sidecars } = Object(
-    Object(hello?.routing).program,
-  ) as {
-    [name in keyof ProgramReport]: unknown;
-  };
+  const report: { [name in keyof ProgramReport]: unknown } = Object(Object(hello?.routing).program);
+  const { problem, maintenanceMs, exposed, hadCleanStart, servesPeers, port, otherPorts, sidecars } = report;
   return {
     exposed: Array.isArray(exposed) ? exposed.filter((address) => /^[\w.:[\]]+$/.test(String(address))) : [],
     ...typeof problem === "string" && { problem },

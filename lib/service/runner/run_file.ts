@@ -7,6 +7,7 @@ import { handlersOf } from "./method_handlers.ts";
 import {
   importFile,
   installModules,
+  type ModulesOptions,
   passModulesToThreads,
   readSourceSchema,
   resolveSourceFile,
@@ -121,12 +122,7 @@ async function readExpanded(path: string, name: string, { schemaCommand, expand 
 async function runScript(path: string, source: ReadResult, options: RunOptions): Promise<void> {
   assertRunnable(path, source);
   setOwnService(undefined);
-  installModules({
-    sdk: options.sdk,
-    source: path,
-    importedNames: source.remoteImports,
-    publishes: source.events?.publishes,
-  });
+  installModules(modulesOf(path, source, options));
   serveDefaultExport(await importFile(path, { log: () => {} }), options.log);
 }
 
@@ -148,13 +144,7 @@ async function runService(
   try {
     setOwnService(name);
     markDescendants(name);
-    installModules({
-      sdk: options.sdk,
-      source: path,
-      schemas: new Map([[name, source.schema]]),
-      importedNames: source.remoteImports,
-      publishes: source.events?.publishes,
-    });
+    installModules({ ...modulesOf(path, source, options), schemas: new Map([[name, source.schema]]) });
     watchSignalHandlers(options.log);
     const { allow, isPublic, routing, drainTimeoutMs } = options;
     let registration: { close(): void } | undefined = undefined;
@@ -204,4 +194,8 @@ async function loadAndServe(
 
 function nameForReading(path: string): string {
   return orElse(() => serviceNameOf(path), NAMELESS);
+}
+
+function modulesOf(path: string, { remoteImports, events }: ReadResult, { sdk }: RunOptions): ModulesOptions {
+  return { sdk, source: path, importedNames: remoteImports, publishes: events?.publishes };
 }

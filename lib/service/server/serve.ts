@@ -124,13 +124,8 @@ export async function serve(
   const restrict = program
     ? () => program.refusal()
     : options.forSandboxes && sandboxGate(claim.name, options.forSandboxes);
-  const traced = {
-    service: claim.name,
-    instance: claim.instance,
-    release: claim.origin?.release,
-    env: process.env,
-    log,
-  };
+  const who = { service: claim.name, instance: claim.instance };
+  const traced = { ...who, release: claim.origin?.release, env: process.env, log };
   const tracer = options.isTraced ? await tracerFromEnvironment(traced) : undefined;
   const server = createServer({
     schema,
@@ -156,7 +151,6 @@ export async function serve(
   const listener = await listen();
   const clusters = options.isPublic ? new Set([...list.clusters, ...list.admitsAnyone ? [ANYONE] : []]) : undefined;
   const presence = presenceOf(schema, claim, networkAcceptor(server, list), log, options, clusters);
-  const who = { service: claim.name, instance: claim.instance };
   const announcer = clusters &&
     new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters], log);
   const life = new ServiceLife({ claim, server, listen, listener, presence, announcer, tracer, log, options });

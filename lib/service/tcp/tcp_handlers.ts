@@ -64,10 +64,8 @@ export async function connectToPort(
   host = LOOPBACK,
   localAddress?: string,
 ): Promise<Socket> {
-  const socket = connect({ host, port, ...localAddress && { localAddress }, allowHalfOpen: true, noDelay: true }).on(
-    "error",
-    () => {},
-  );
+  const socket = connect({ host, port, ...localAddress && { localAddress }, allowHalfOpen: true, noDelay: true });
+  socket.on("error", () => {});
   try {
     await once(socket, "connect", signal && { signal });
     return socket;

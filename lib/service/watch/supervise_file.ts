@@ -1,4 +1,4 @@
-import { EventQueue, SECOND, toCellError } from "../../base/mod.ts";
+import { EventQueue, logFailure, SECOND } from "../../base/mod.ts";
 import { assertUserServiceName, type Claim, claimName } from "../../host/home/mod.ts";
 import { expansionFileOf, isExpansionFile } from "../../schema/typescript/mod.ts";
 import { readSourceSchema, resolveSourceFile, scanImports } from "../loader/mod.ts";
@@ -93,13 +93,8 @@ class Supervisor {
 
   /** Writes into the lock file why the service is down until the next change. Undefined clears the reason. */
   #tellCallers(why: string | undefined): void {
-    try {
-      this.claim.setBroken(why);
-    } catch (error) {
-      this.options.log(
-        `warn: callers of ${this.options.name} are not told that it waits: ${toCellError(error).message}`,
-      );
-    }
+    const { name, log } = this.options;
+    logFailure(log, `warn: callers of ${name} are not told that it waits`, () => this.claim.setBroken(why));
   }
 
   /** Reads the schema of the current files. Reports any error and returns false. */

@@ -23,19 +23,14 @@ export function withAddressesOf(machine: string, restored: string): string {
   return MACHINE_KEYS.reduce((text, key) => {
     const value = networkValue(machine, key);
     if (value === undefined || Bun.deepEquals(value, networkValue(text, key))) return text;
-    const without = text.replace(
-      new RegExp(String.raw`^[ \t]*${key}\s*=\s*(?:\[\s*(?:"[^"]*"\s*,?\s*)*\]|".*?")`, "m"),
-      "",
-    );
-    const changed = withSetting(without, "network", key, value);
+    const setting = new RegExp(String.raw`^[ \t]*${key}\s*=\s*(?:\[\s*(?:"[^"]*"\s*,?\s*)*\]|".*?")`, "m");
+    const changed = withSetting(text.replace(setting, ""), "network", key, value);
     const isValid = orElse(() => parseNodeFile("node.toml", changed) !== undefined, false);
     return isValid && Bun.deepEquals(networkValue(changed, key), value) ? changed : text;
   }, restored);
 }
 
 function networkValue(text: string, key: string): string | string[] | undefined {
-  return orElse(
-    () => valueAt(parseToml(text) as TomlTable, ["network", key]) as string | string[] | undefined,
-    undefined,
-  );
+  const read = () => valueAt(parseToml(text) as TomlTable, ["network", key]) as string | string[] | undefined;
+  return orElse(read, undefined);
 }

@@ -97,11 +97,8 @@ export class Collector implements Disposable {
         await downloadImage(image, PLATFORMS);
         this.#downloaded.add(image.digest);
       };
-      tasks.push([image.digest, {
-        what: `the image of ${service}`,
-        isRequired: isRequired && !hasImage(image.digest),
-        work,
-      }]);
+      const what = `the image of ${service}`;
+      tasks.push([image.digest, { what, isRequired: isRequired && !hasImage(image.digest), work }]);
     }
     return tasks;
   }

@@ -62,12 +62,8 @@ export function* homeParts(scratch: string, facts: HomeFacts): Generator<Part, v
   const current = packagesIn(scratch).union(new Set(facts.current));
   const packages = current.union(new Set(facts.earlier));
   for (const sha256 of packages) {
-    yield {
-      name: `package ${sha256}`,
-      isImmutable: true,
-      isOptional: !current.has(sha256),
-      entries: () => packageEntries(sha256),
-    };
+    const isOptional = !current.has(sha256);
+    yield { name: `package ${sha256}`, isImmutable: true, isOptional, entries: () => packageEntries(sha256) };
   }
   const blobs = [...packages].flatMap((sha256) => blobsOf(sha256, current.has(sha256) ? "all" : "local"));
   for (const digest of new Set(blobs)) {

@@ -121,19 +121,13 @@ export class BackupWriter implements Disposable {
     const verifies = isDue(this.#dueMs.verification);
     const readsBusyParts = stamps.busy !== this.#stored.busy && isDue(this.#dueMs.busy);
     if (verifies || readsBusyParts || stamps.node !== this.#stored.node) {
-      const order = {
-        facts,
-        home,
-        readsBusyParts,
-        verifies,
-        prunes: isDue(this.#dueMs.pruning),
-        isRetry: this.#upload.error !== undefined,
-      };
+      const prunes = isDue(this.#dueMs.pruning);
+      const order = { facts, home, readsBusyParts, verifies, prunes, isRetry: this.#upload.error !== undefined };
       const { state, busyBytes, wasDamaged } = await uploadInChild(command, { settings, order }, this.#closed.signal);
       const nowMs = performance.now();
       if (readsBusyParts) this.#dueMs.busy = nowMs + Math.max(BUSY.intervalMsMin, busyBytes / BUSY.bytesPerMs);
       if (verifies) this.#dueMs.verification = nowMs + DAY;
-      if (order.prunes && state !== this.#state) this.#dueMs.pruning = nowMs + HOUR;
+      if (prunes && state !== this.#state) this.#dueMs.pruning = nowMs + HOUR;
       if (wasDamaged) this.#damagedAtMs = nowMs;
       this.#state = state;
       this.#stored = { node: stamps.node, busy: readsBusyParts ? stamps.busy : this.#stored.busy };

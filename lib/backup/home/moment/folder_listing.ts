@@ -45,11 +45,8 @@ export function listFolder(folder: string, exclude: readonly string[]): FolderLi
         parents.push(path);
       } else if (found.isFile()) {
         const stamp = Number(Bun.hash(`${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}`));
-        files.set(path, {
-          identity: `${found.ino} ${found.birthtimeNs}`,
-          stamp,
-          bytes: Number(found.blocks) * SECTOR_BYTES,
-        });
+        const identity = `${found.ino} ${found.birthtimeNs}`;
+        files.set(path, { identity, stamp, bytes: Number(found.blocks) * SECTOR_BYTES });
       }
     }
   }

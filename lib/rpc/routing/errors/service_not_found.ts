@@ -27,10 +27,8 @@ export function serviceNotFound({ service, here, services, wasAsked, silent }: S
     return notStartedError("NOT_FOUND", message, { cause: here });
   }
   const asked = wasAsked ? " Nor has any other node that answers." : "";
-  const one = silent.length === 1;
-  const may = ` ${one ? "Node" : "Nodes"} ${abbreviatedList(silent)} ${
-    one ? "does" : "do"
-  } not answer and may have it.`;
+  const [nodes, does] = silent.length === 1 ? ["Node", "does"] : ["Nodes", "do"];
+  const may = ` ${nodes} ${abbreviatedList(silent)} ${does} not answer and may have it.`;
   const data = { started: false, reason: REASON };
   return new CellError("UNAVAILABLE", here.message + asked + may + near, { retryable: true, data, cause: here });
 }

@@ -246,9 +246,8 @@ export class RetriedCall<T> {
     const leftMs = this.#time.remainingMs(this.#elapsedMs());
     if (delayMs > 0) await this.#pause(Math.min(delayMs, leftMs));
     if (delayMs > 0 && delayMs >= leftMs) {
-      const message = `${what}: no answer within ${formatExactDuration(this.#time.limitMs)}: a delay of ${
-        formatExactDuration(delayMs)
-      } is injected`;
+      const why = `a delay of ${formatExactDuration(delayMs)} is injected`;
+      const message = `${what}: no answer within ${formatExactDuration(this.#time.limitMs)}: ${why}`;
       throw notStartedError("DEADLINE_EXCEEDED", message, { data: { injected: true } });
     }
     if (error !== undefined) throw error;
