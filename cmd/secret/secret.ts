@@ -2,6 +2,7 @@ import type { SecretStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
+import { reportGaps } from "../command/incomplete_answer.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -139,7 +140,12 @@ function lsCommand(): AnyCommand {
       const services = service === undefined ? await allServices(agent) : [service];
       const secrets: (SecretStatus & { service: string })[] = [];
       for (const one of services) {
-        secrets.push(...(await agent.secrets(one)).map((secret) => ({ service: one, ...secret })));
+        const ofOne = await agent.secrets(one).catch((error: CellError) => {
+          if (service !== undefined || error.code !== "UNAVAILABLE") throw error;
+          reportGaps([error.message]);
+          return [];
+        });
+        secrets.push(...ofOne.map((secret) => ({ service: one, ...secret })));
       }
       if (json) return await printJson(secrets);
       if (secrets.length === 0) return say(`no secrets; cell secret set ${service ?? "SERVICE"} NAME sets one`);

@@ -1,12 +1,14 @@
 import { Screen } from "./alternate_screen.ts";
 import { EventQueue } from "../../lib/base/mod.ts";
-import { signalExitCode } from "../process/signal_relay.ts";
+
+/** A shell's exit code for a process that signal n ended is 128 + n. */
+const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 };
 
 /** An event for a full-screen command. */
 type TerminalEvent =
   | { kind: "keys"; text: string }
   | { kind: "redraw" }
-  | { kind: "signal"; name: NodeJS.Signals }
+  | { kind: "signal"; name: keyof typeof SIGNAL_EXIT_CODES }
   | { kind: "failure"; error: unknown };
 
 /** Opens the terminal's alternate screen, and pushes its events and any uncaught errors to `queue`. */
@@ -43,7 +45,7 @@ export async function showOnScreen<T>(values: AsyncIterable<T>, view: ScreenView
   for (;;) {
     const event = await queue.next();
     if (event.kind === "failure") throw event.error;
-    if (event.kind === "signal") process.exitCode = signalExitCode(event.name);
+    if (event.kind === "signal") process.exitCode = SIGNAL_EXIT_CODES[event.name];
     if (event.kind === "signal" || event.kind === "end") return;
     if (event.kind === "keys" && view.onKeys(event.text) === "quit") return;
     if (event.kind === "value") view.onValue(event.value);

@@ -1,4 +1,10 @@
-import type { KeepAnswer, KeepRequest, NodeChange, ScalingChange } from "../service/agent_api/mod.ts";
+import {
+  assertNodeAnswers,
+  type KeepAnswer,
+  type KeepRequest,
+  type NodeChange,
+  type ScalingChange,
+} from "../service/agent_api/mod.ts";
 import {
   CellError,
   decodeConditions,
@@ -93,7 +99,7 @@ export class DesiredStateEditor {
     const check = await deploys.ruleCheck(service, sha256);
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
-      await this.#removeIfLost(session, service);
+      assertReachable(session, service);
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       const tried = changes.tried(service, sha256);
@@ -172,6 +178,7 @@ export class DesiredStateEditor {
   ): Promise<KeepAnswer> {
     return this.#serialized(service, async (session) => {
       const { changes } = session;
+      assertReachable(session, service);
       await this.#mergeIfPossible(session, service);
       const { releases: [current], trial } = changes.require(service);
       const found = changes.earlier(service, to);
@@ -211,15 +218,6 @@ export class DesiredStateEditor {
       await this.#mergeIfPossible(session, service);
       return await this.#repeat(session, service, session.changes.withoutSpecies(service, species), undefined);
     });
-  }
-
-  /** Removes a pinned service whose nodes have all left, because its code and its secrets have left with them. */
-  async #removeIfLost(session: FleetSession, service: string): Promise<void> {
-    const plan = session.changes.current(service);
-    const isLost = plan?.releases.length && isPinned(plan.size) && plan.candidates.length === 0;
-    // This node may only have a new id, which `repin` is about to record.
-    if (!isLost || this.options.deploys.sealedOf(service) !== undefined) return;
-    await session.commit(service, session.changes.remove(service));
   }
 
   /** Republishes the earlier release `first` under a new release number. The releases in `beside` run alongside it. */
@@ -297,7 +295,7 @@ export class DesiredStateEditor {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     return this.#serialized(service, async (session) => {
       const { changes, core, secrets } = session;
-      await this.#removeIfLost(session, service);
+      assertReachable(session, service);
       secrets.assertNoCanary(service);
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(this.options.fleet, this.options.artifacts, service, untilMs);
@@ -646,4 +644,9 @@ function assertNotOwnAnywhere({ service, reports }: Plan): void {
     nameList(names)
   }. Remove that one: cell rm ${service} --on NODE`;
   throw notStartedError("ALREADY_EXISTS", `giving ${service} a placement: ${why}`);
+}
+
+function assertReachable({ changes, core }: FleetSession, service: string): void {
+  const plan = changes.current(service);
+  if (plan !== undefined && isPinned(plan.size)) assertNodeAnswers(core.report(plan).service);
 }

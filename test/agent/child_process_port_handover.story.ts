@@ -65,7 +65,7 @@ test("the order stays turned round for the next restart", async () => {
 });
 
 const quietPort = freePort();
-const LOST = `quiet: port ${quietPort}, which the instance before had, is open no more`;
+const LOST = `: port ${quietPort}, which the instance before had, is open no more`;
 
 test("a restart says that a port is open no more whose loss no log explains, and so does health", async () => {
   await machine.deploy("quiet", parent(quietPort, `stdio: ["ignore", "pipe", "ignore"]`));

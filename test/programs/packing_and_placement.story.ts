@@ -121,10 +121,11 @@ test("a database is built, writes into its data folder, and gets no second insta
     expect.stringMatching(/dbb does not answer.* db\b/),
     expect.stringContaining("shop takes no TCP connections"),
   ]);
-  const attempts = [["-i", "2"], ["--canary", "5%", "-e", "A=1"], ["--parallel"]];
-  for (const args of [["scale", "db", "2"], ...attempts.map((options) => ["deploy", db, ...options])]) {
+  for (const args of [["scale", "db", "2"], ["deploy", db, "-i", "2"]]) {
     await expectRefusal(ann, args, "two would share the data folder");
   }
+  await expectRefusal(ann, ["deploy", db, "--canary", "5%", "-e", "A=1"], "never runs beside the release before");
+  await expectRefusal(ann, ["deploy", db, "--parallel"], 'it has swap = "after"');
   await expectRefusal(ann, ["deploy", folder(ann, "db", config)], "[cell.tcp]: the table is gone");
 
   rmSync(join(db, "uploads/.gitkeep"));
@@ -195,6 +196,6 @@ test("a write that a read-only folder has refused gets advice", async () => {
 test("a binary for another processor is refused at once", async () => {
   const header = `\x7fELF${"\0".repeat(14)}\x28${"\0".repeat(300)}`;
   const board = folder(ann, "board", '[cell]\ncommand = ["./server"]', { server: header });
-  await expectRefusal(ann, ["deploy", board], "./server is a program for linux-arm");
+  await expectRefusal(ann, ["deploy", board], "the program is for linux-arm");
   await expectRefusal(ann, ["deploy", board, "--keep", "1"], "and the program is for linux-arm");
 });

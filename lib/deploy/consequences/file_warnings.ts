@@ -51,9 +51,9 @@ export function warnOfUnmigratedFiles(context: Reporter, { name, holders }: Kept
 /** Returns warnings for the services that were pinned to a removed node, or had their only files or a needed copy there. */
 export function lostFilesWarnings(kept: readonly KeptService[], removed: string): string[] {
   return kept.flatMap(({ name, isPinned, waitsFor, holders }) => {
-    const node = holders.find(({ nodeId }) => nodeId === removed)?.node;
+    const { node, wanted } = holders.find(({ nodeId }) => nodeId === removed) ?? {};
     if (node === undefined) return [];
-    if (isPinned) return [`${name} loses its instances on ${node}, and no other node takes them over`];
+    if (isPinned && wanted) return [`${name} loses its instances on ${node}, and no other node takes them over`];
     return node === waitsFor ? [`${name} has its files on ${node}, and starts on another node without them`] : [];
   }).concat(neededCopyWarnings(kept, removed));
 }

@@ -1,6 +1,6 @@
 import { orElse } from "../../base/mod.ts";
 import { dataSettings, type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
-import type { KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
+import { assertNodeAnswers, type KeptHolder, type KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, assertMayName, connectToAgent, nodesOf } from "../../service/agent_client/mod.ts";
 import {
   type DeployOptions,
@@ -40,6 +40,7 @@ export async function connectToDestination(
   try {
     const kept = name === undefined ? null : await agent.kept(name);
     assertMayName(kept, on);
+    if (kept !== null) assertNodeAnswers(kept);
     const { source } = release;
     if (isPlaced || name === undefined || (kept !== null && !kept.isPinned)) {
       // A deploy with `[cell.data]` may found the store, which needs the agent of this home.

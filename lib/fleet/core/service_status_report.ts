@@ -32,7 +32,7 @@ import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 import { isPinned, isPinnedTo, isStoppedOn } from "./pinned_placement.ts";
 
 /** Why a pinned service runs nowhere. It is no fault, since a user has removed the node. */
-const NO_NODE_LEFT = "its node has left the cluster. cell deploy starts it anew, and cell rm removes it";
+const NO_NODE_LEFT = "its node has left the cluster. To start it anew, run cell rm and deploy it again";
 const SILENT = `it has not reported for ${SILENCE_MS_MAX / SECOND} s`;
 
 /** The status of a service, as commands show it. */

@@ -57,6 +57,7 @@ export type { AgentMethods } from "./agent_methods.ts";
 export { PROCESS_SCHEMA } from "./process_schema_subset.ts";
 export { AGENT_SCHEMA, METHOD_LISTS, schemaOption, type Signatures } from "./agent_schema.ts";
 export type * from "./registry_api.ts";
+export { assertNodeAnswers } from "./reachable_node.ts";
 export * from "./release_variables.ts";
 export type * from "./generated_secrets_api.ts";
 export type * from "./secrets_api.ts";

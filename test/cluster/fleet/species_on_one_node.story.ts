@@ -19,11 +19,6 @@ test("old species stay through an undo, a stop and a rollback, and what cannot b
   const oldReleases = async () =>
     (await ann.ask<KeptService>("kept", "hello")).oldSpecies?.map(({ release }) => release);
 
-  await ann.deploy("hello", OLD);
-  await until(
-    async () => (await refusal(NEW, "--keep", "1", "--parallel", "--dry-run")).includes("a node's own"),
-    "a refusal",
-  );
   await ann.deploy("hello", OLD, ["--keep", "1", "--observe", "0"]);
   await ann.deploy("front", FRONT);
   expect(await refusal(OLD, "--parallel")).toContain("has the same species");

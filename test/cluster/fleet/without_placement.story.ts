@@ -114,13 +114,24 @@ test("a machine that joins keeps its scaling rules and its earlier releases, and
 
   await ann.ok(["deploy", "twin.ts", "--on", "dan", ...QUICK]);
   await dan.ok(["down"]);
+  await until(
+    async () => (await ann.ask<KeptService>("kept", "solo")).holders[0]!.state === "missing",
+    "dan to be missed",
+  );
+  for (const command of [["rollback", "solo"], ["deploy", ann.write("solo.ts", source("v3"))]]) {
+    expect((await ann.cell(command)).stderr).toContain("its code and its secrets are only on dan");
+  }
   await ann.ok(["members", "remove", "dan"]);
 });
 
 test("after a node is removed, its services can be scaled and deployed anew", async () => {
   await ann.ok(["scale", "twin", "2"]);
   expect(await ann.ask<KeptService>("kept", "twin")).toMatchObject({ up: 2 });
-  ann.write("cell.toml", "[cell]\n");
-  await ann.deploy("solo", source("v3"), [...QUICK, "--env", "COLOR=blue", "--yes"]);
+  expect((await ann.cell(["deploy", ann.write("solo.ts", source("v1"))])).stderr).toContain(
+    "without them: cell rm solo",
+  );
+  expect(await ann.cell(["secret", "ls"])).toMatchObject({ stdout: expect.stringContaining("hello") });
+  await ann.ok(["rm", "solo", "--yes"]);
+  await ann.deploy("solo", source("v3"), [...QUICK, "--env", "COLOR=blue"]);
   expect(await ann.call<string>("solo", "settings")).toBe("v3,blue,");
 });

@@ -34,7 +34,9 @@ describe.skipIf(whyNoWan() !== undefined)("a kept service with near", () => {
     }
     await until(async () => {
       const [{ services }] = await Promise.all([home.ask<FleetStatus>("fleet"), sites.calls()]);
-      return services[0]!.holders.some(({ node, near }) => node === far.name && reason.test(near ?? ""));
+      return services.find(({ name }) => name === "who")!.holders.some(({ node, near }) =>
+        node === far.name && reason.test(near ?? "")
+      );
     }, "the fleet's status to mark the replica");
   });
 
@@ -51,7 +53,9 @@ describe.skipIf(whyNoWan() !== undefined)("a kept service with near", () => {
 
   test("loses the near replica when the calls have ended", async () => {
     const holders = async () =>
-      (await sites.home.ask<FleetStatus>("fleet")).services[0]!.holders.map(({ node }) => node);
+      (await sites.home.ask<FleetStatus>("fleet")).services.find(({ name }) => name === "who")!.holders.map((
+        { node },
+      ) => node);
     await until(async () => (await holders()).join() === sites.home.name, "the near replica to end");
     expect((await sites.calls()).length).toBeGreaterThan(0);
   });

@@ -78,8 +78,12 @@ export class LocalCommandRedirect
   }
 
   async scale(service: string, replicas: number): Promise<void> {
-    const { node, editor } = this.options;
-    await (await this.#isKept(service) ? editor : node).scale(service, replicas);
+    const { node, fleet, editor, isHere } = this.options;
+    if (!await this.#isKept(service)) return await node.scale(service, replicas);
+    const wasZero = fleet.desiredState(service)?.size.keep === 0;
+    await editor.scale(service, replicas);
+    // The records have not changed, so no order ends an instance that a call has woken.
+    if (replicas === 0 && wasZero && isHere(service)) await node.scale(service, 0);
   }
 
   async stop(service: string): Promise<void> {
