@@ -62,7 +62,7 @@ test("a worker has no input, a folder of its own, and only the environment that 
   expect(await machine.call<string>("fragile", "folder")).toBe(`${machine.home}/data/fragile`);
   const names = await machine.call<string[]>("fragile", "environment");
   const allowed = ["CELL_HOME", "CELL_INSTANCE", "HOME", "LANG", "LOGNAME", "PATH", "SHELL", "TMPDIR", "TZ", "USER"];
-  allowed.push("CELL_OWN_FOLDER", "CELL_SANDBOX", "PWD");
+  allowed.push("CELL_KEPT_RELEASE", "CELL_OWN_FOLDER", "CELL_SANDBOX", "PWD");
   expect(names).toContain("LC_TIME");
   expect(names.filter((name) => !name.startsWith("LC_") && !allowed.includes(name))).toEqual([]);
 });

@@ -1,5 +1,14 @@
 import { expect, test } from "bun:test";
-import { chmodSync, copyFileSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { allPids, commandOf, processEntry } from "../../lib/host/sys/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
@@ -152,12 +161,30 @@ function groupOf(pid: number): number {
   return Number(Bun.spawnSync(["ps", "-o", "pgid=", "-p", String(pid)]).stdout.toString());
 }
 
+function removeState(machine: NodeMachine): void {
+  for (const suffix of ["", "-wal", "-shm"]) rmSync(join(machine.home, `state.db${suffix}`), { force: true });
+}
+
+test("without its state.db, a node starts its services again from the cluster's records", async () => {
+  await using machine = await NodeMachine.up();
+  const source = "export function color(): string { return process.env.COLOR!; }";
+  await machine.deploy("paint", source, ["--instances", "2", "--env", "COLOR=blue"]);
+  await machine.ok(["down"]);
+  removeState(machine);
+  // Packages of this age are deleted unless something needs them.
+  const packages = join(machine.home, "packages");
+  for (const name of readdirSync(packages)) utimesSync(join(packages, name), 0, 0);
+  await machine.ok(["up"]);
+  await machine.untilUp("paint", 2);
+  expect(await machine.call<string>("paint", "color")).toBe("blue");
+});
+
 test("workers of a service that the state does not know are drained: their calls end first", async () => {
   await using machine = await NodeMachine.up();
   await machine.deploy("kept", SERVICE);
   await machine.ok(["down"]);
-  const state = join(machine.home, "state.db");
-  copyFileSync(state, `${machine.folder}/backup.db`);
+  const files = ["state.db", "fleet.records"];
+  for (const file of files) copyFileSync(join(machine.home, file), join(machine.folder, file));
   await machine.ok(["up"]);
   await machine.deploy("lost", SERVICE);
   const [lost] = await machine.pids("lost");
@@ -166,8 +193,8 @@ test("workers of a service that the state does not know are drained: their calls
   const nap = client.call("nap", [1000]);
   await killAgent(machine);
   // A backup of before takes the place of the state.
-  for (const suffix of ["", "-wal", "-shm"]) rmSync(state + suffix, { force: true });
-  copyFileSync(`${machine.folder}/backup.db`, state);
+  removeState(machine);
+  for (const file of files) copyFileSync(join(machine.folder, file), join(machine.home, file));
   await machine.ok(["up"]);
   expect(await nap).toBe(lost!);
   await until(() => !isAlive(lost!), "the worker that nobody wants to end");

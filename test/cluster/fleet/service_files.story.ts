@@ -67,12 +67,12 @@ test("after a power cut of the node with its files the service waits, and caller
   expect((await other.ok(["status", "--all"])).stdout).toContain(`would not survive the loss of ${home.name}`);
 });
 
-test("a node that restarts meanwhile still knows what is away, kept or not, and the advised move works", async () => {
+test("a node that restarts meanwhile still knows what is away, placed or not, and the advised move works", async () => {
   await home.deploy("plain", helloSource("plain"));
   await home.ok(["down"]);
   await other.ok(["down"]);
   await other.up();
-  const away = `UNAVAILABLE: plain is deployed on ${home.name}, which is away`;
+  const away = `UNAVAILABLE: plain does not run: it waits for ${home.name}, which is away`;
   for (const command of ["call plain greet", "call nucleus lookup plain", "restart plain", "ps plain --all"]) {
     expect((await other.cell(command.split(" "))).stderr, command).toContain(away);
   }
@@ -99,7 +99,7 @@ test("a deploy after cell rm goes to the files, and one to another node warns of
   expect(await notes()).toBe("second");
 });
 
-test("cell rm of a deployment by hand says that its files stay", async () => {
+test("cell rm of a service without placement says that its files stay", async () => {
   await home.deploy("diary", NOTES);
   await home.call("diary", "add", "first");
   expect(await other.ok(["rm", "diary", "--on", home.name]))
@@ -108,7 +108,9 @@ test("cell rm of a deployment by hand says that its files stay", async () => {
       stderr: `diary: removed on ${home.name}\nits files stay on ${home.name}, in data/diary\n`,
     });
   await home.deploy("diary", NOTES);
-  expect((await home.ok(["rm", "diary"])).stderr).toBe("diary: removed\nits files stay in data/diary\n");
+  expect((await home.ok(["rm", "diary"])).stderr).toBe(
+    `diary: removed\nits files stay on ${home.name}, in data/diary\n`,
+  );
 });
 
 test("cell scale refuses a second set of files, and warns of the files that it leaves behind", async () => {

@@ -2,7 +2,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { FleetStatus, InstanceStatus } from "../../../lib/service/agent_api/mod.ts";
+import type { FleetStatus, InstanceStatus, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { CRASHING_SOURCE, helloSource, untilKept, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
 
@@ -21,31 +21,33 @@ async function pidsOf(node: ClusterNode): Promise<(number | null)[]> {
   return (await node.ask<InstanceStatus[]>("instances")).map(({ pid }) => pid);
 }
 
-test("a machine that keeps nothing has no file and no key for it", async () => {
+test("a single machine has its services in records, without a network or a store", async () => {
   await ann.up();
   await ann.deploy("hello", helloSource("one"), ["--env", "MARK=!"]);
   await ann.deploy("hello", helloSource("two"), QUICKLY);
-  expect(await ann.ask<null>("kept", "hello")).toBeNull();
-  expect(["fleet.records", "keys/seal.key"].filter((name) => existsSync(`${ann.home}/${name}`))).toEqual([]);
+  expect(await ann.ask<KeptService>("kept", "hello")).toMatchObject({ isPinned: true, release: 2, up: 1 });
+  expect((await ann.cluster()).network).toBe(false);
+  expect((await ann.status()).services.map(({ name }) => name)).toEqual(["hello"]);
 });
 
-test("a first release that fails leaves the deployment by hand, and commands mean that one", async () => {
+test("a first placement whose release fails leaves the service as it was", async () => {
   await ann.deploy("shop", helloSource("shop"), ["--instances", "2"]);
   const bad = ann.write("bad.ts", CRASHING_SOURCE);
   const { exit, stderr } = await ann.cell(["deploy", bad, "--name", "shop", "--keep", "1"]);
-  expect([exit, stderr]).toEqual([1, expect.stringContaining("its earlier deployment stays on ann")]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("release 2 is rolled back; release 1 goes on")]);
+  expect(await ann.ask<KeptService>("kept", "shop")).toMatchObject({ isPinned: true, release: 1 });
   expect((await ann.status()).services.find(({ name }) => name === "shop")!.replicas).toBe(2);
   await ann.ok(["rm", "shop"]);
   expect((await ann.status()).services.map(({ name }) => name)).toEqual(["hello"]);
-  expect((await ann.ask<FleetStatus>("fleet")).services).toEqual([]);
+  expect((await ann.ask<FleetStatus>("fleet")).services.map(({ name }) => name)).toEqual(["hello"]);
 });
 
-test("without a network it takes over release 2 as release 1, with its variables", async () => {
+test("without a network a service gets a placement, and keeps its history and its variables", async () => {
   const { stderr } = await ann.deploy("hello", helloSource("three"), ["--keep", "1", ...QUICKLY]);
-  expect(stderr).toContain("release 1, 1 instance up");
+  expect(stderr).toContain("release 3, 1 instance up");
   expect(await ann.call<string>("hello", "greet")).toBe("three!");
-  expect((await ann.ask<InstanceStatus[]>("instances")).map(({ release }) => release)).toEqual([1]);
-  await untilRunning(ann, ["ann:1"]);
+  expect((await ann.ask<InstanceStatus[]>("instances")).map(({ release }) => release)).toEqual([3]);
+  await untilRunning(ann, ["ann:3"]);
   expect((await ann.cluster()).network).toBe(false);
 });
 
@@ -76,7 +78,7 @@ test("a node that joins gets the records, and does not take a service with data"
   const isSettled = ({ holders }: { holders: { node: string; hasData: boolean }[] }) =>
     holders.length === 1 && holders[0]!.node === "ann" && holders[0]!.hasData;
   await untilKept(bob, isSettled, "hello on ann alone");
-  await untilRunning(bob, ["ann:1"]);
+  await untilRunning(bob, ["ann:3"]);
   for (const node of cluster.nodes) {
     expect(Object.values((await node.ask<FleetStatus>("fleet")).refused)).toEqual([0, 0, 0, 0, 0, 0]);
   }
@@ -94,20 +96,20 @@ test("a move sees a file that was written a moment ago", async () => {
 test("the agent's older methods mean the cluster", async () => {
   rmSync(`${bob.home}/data/hello/notes.txt`);
   await ann.call("nucleus", "scale", "hello", "2");
-  await untilRunning(ann, ["ann:1", "bob:1"]);
+  await untilRunning(ann, ["ann:3", "bob:3"]);
   await bob.call("nucleus", "stop", "hello");
   await untilRunning(ann, []);
   await ann.call("nucleus", "restart", "hello");
-  await untilRunning(ann, ["ann:1", "bob:1"]);
+  await untilRunning(ann, ["ann:3", "bob:3"]);
 });
 
 test("a release that fails on the second node takes the first one back to the number that it had", async () => {
   const source = `if (process.env.CELL_HOME === ${JSON.stringify(ann.home)}) await import("./crashes.ts");\n`;
   ann.write("crashes.ts", CRASHING_SOURCE);
   const { exit, stderr } = await ann.cell(["deploy", ann.write("hello.ts", source + helloSource("four")), ...QUICKLY]);
-  expect([exit, stderr]).toEqual([1, expect.stringContaining("release 2 was undone on all nodes")]);
-  await untilRunning(ann, ["ann:1", "bob:1"]);
-  expect((await bob.status()).services[0]!.releases.map(({ number }) => number)).toEqual([1]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("release 4 was undone on all nodes")]);
+  await untilRunning(ann, ["ann:3", "bob:3"]);
+  expect((await bob.status()).services[0]!.releases.map(({ number }) => number)).toEqual([3]);
   expect(await bob.call<string>("hello", "greet")).toBe("three!");
 });
 
