@@ -125,7 +125,7 @@ test("a database is built, writes into its data folder, and gets no second insta
     await expectRefusal(ann, args, "two would share the data folder");
   }
   await expectRefusal(ann, ["deploy", db, "--canary", "5%", "-e", "A=1"], "never runs beside the release before");
-  await expectRefusal(ann, ["deploy", db, "--parallel"], 'it has swap = "after"');
+  await expectRefusal(ann, ["deploy", db, "--parallel"], "has the same species");
   await expectRefusal(ann, ["deploy", folder(ann, "db", config)], "[cell.tcp]: the table is gone");
 
   rmSync(join(db, "uploads/.gitkeep"));

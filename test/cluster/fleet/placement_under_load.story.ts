@@ -36,8 +36,8 @@ beforeAll(async () => {
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
 test("doctor names the nodes whose preset differs", async () => {
-  await bob.deploy("hello", helloSource("by hand"));
-  await cid.deploy("hello", helloSource("by hand, later"));
+  await bob.deploy("hello", helloSource("without placement"));
+  await cid.deploy("hello", helloSource("without placement, later"), ["--on", "cid", "--observe", "100ms"]);
   // The doctor passes over a node that takes more than two seconds to answer.
   const stdout = await until(async () => {
     const { stdout } = await ann.cell(["doctor"]);
@@ -50,20 +50,18 @@ test("when no node fits, the error has the reason of each", async () => {
   const { exit, stderr } = await ann.cell(["deploy", "shop", "--where", "disk=nvme"]);
   expect(exit).toBe(1);
   for (const name of ["ann", "bob", "cid"]) expect(stderr).toMatch(new RegExp(`${name}.*disk=nvme`));
-  expect(await ann.json(["status", "--all", "--json"])).toMatchObject({ services: [] });
+  expect(await ann.json(["status", "--all", "--json"])).toMatchObject({
+    services: [{ name: "hello", isPinned: true, release: 2, up: 2 }],
+  });
 });
 
-test(
-  "cell.toml keeps a service, which takes over what was deployed by hand",
-  async () => {
-    const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
-    expect(stderr).toContain("hello is deployed on ann and bob: release 1, 2 instances up");
-    expect(stderr).toContain("hello: taken over from a node's own service on bob");
-    await untilKept(ann, ({ notes }) => notes.includes("taken over from a node's own service on bob, cid"), "both");
-    await untilRunning(cid, ["ann:1", "bob:1"]);
-    expect(await cid.call("hello", "greet")).toBe("one!");
-  },
-);
+test("cell.toml gives a service a placement, which takes it off a node that does not fit", async () => {
+  const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
+  expect(stderr).toContain("hello is deployed on ann and bob: release 3, 2 instances up");
+  await untilKept(ann, (kept) => !kept.isPinned && chosenNodes(kept).join() === "ann,bob", "the placement");
+  await untilRunning(cid, ["ann:3", "bob:3"]);
+  expect(await cid.call("hello", "greet")).toBe("one!");
+});
 
 test("no call is lost by a roll-out, a join, a move and a drain", async () => {
   const dee = new ClusterNode("dee", { region: "us", node: SSD });
@@ -75,12 +73,12 @@ test("no call is lost by a roll-out, a join, a move and a drain", async () => {
     await untilNodeSpecsKnown([ann, bob, cid, dee]);
     const [, from = ""] = chosenNodes(await untilKept(ann, ({ holders }) => holders.length === 2, "two holders"));
     const to = from === "bob" ? "dee" : "bob";
-    await untilRunning(ann, ["ann:2", `${from}:2`]);
+    await untilRunning(ann, ["ann:4", `${from}:4`]);
     expect((await ann.ok(["move", "hello", from, to])).stderr).toContain(`hello has moved from ${from} to ${to}`);
-    await untilRunning(ann, ["ann:2", `${to}:2`]);
+    await untilRunning(ann, ["ann:4", `${to}:4`]);
     expect(await cluster.node(to).call("hello", "greet")).toBe("two!");
     await cid.ok(["drain", "ann"]);
-    await untilRunning(ann, ["bob:2", "dee:2"]);
+    await untilRunning(ann, ["bob:4", "dee:4"]);
   });
   expect(failures).toEqual([]);
 });
@@ -95,7 +93,7 @@ test("data stays on its node: move and drain refuse without --leave-data", async
     expect(await ann.cell(args)).toMatchObject({ exit: 1, stderr: expect.stringContaining("--leave-data") });
   }
   expect((await ann.ok(["move", "hello", from, to, "--leave-data"])).stderr).toContain(`its files stay on ${from}`);
-  await untilRunning(ann, [`${to}:2`]);
+  await untilRunning(ann, [`${to}:4`]);
   expect(await Bun.file(`${cluster.node(from).home}/data/hello/notes.txt`).text()).toBe("milk");
 });
 

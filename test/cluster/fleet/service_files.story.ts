@@ -73,9 +73,11 @@ test("a node that restarts meanwhile still knows what is away, placed or not, an
   await other.ok(["down"]);
   await other.up();
   const away = `UNAVAILABLE: plain does not run: it waits for ${home.name}, which is away`;
-  for (const command of ["call plain greet", "call nucleus lookup plain", "restart plain", "ps plain --all"]) {
+  for (const command of ["call plain greet", "call nucleus lookup plain", "ps plain --all"]) {
     expect((await other.cell(command.split(" "))).stderr, command).toContain(away);
   }
+  expect(await other.cell(["restart", "plain"]))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining(`${home.name}: it does not answer`) });
   expect((await other.cell(["call", "nobody", "greet"])).stderr).toContain("no service named nobody");
   await other.ok(["deploy", "gateway", "--no-tokens", "--http", "0"]);
   const { http } = await other.call<Status>("gateway", "status");
