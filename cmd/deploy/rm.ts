@@ -117,6 +117,10 @@ async function remove(
   const isKept = kept !== null;
   if (species === undefined && isKept) await confirmKeyRemoval(agent, service, yes);
   if (species === undefined && !isRetained) await retainOrConfirm(agent, [service], yes);
+  const others = kept?.isPinned && species === undefined ? (await agent.whereabouts(service)).deployedOn : [];
+  warn(
+    others.map((node) => `${node} has another ${service}, which stays. To remove it: cell rm ${service} --on ${node}`),
+  );
   if (isKept) return await removeKept(printingContext(agent), service, species);
   if (species === undefined) await decommissionRole(program, agent, service, on);
   await sayingWhere(service, on, () => agent.remove(service, species));

@@ -427,7 +427,7 @@ export class DesiredStateEditor {
       const bounds = { minReplicas: forAll(sizing.minReplicas), maxReplicas: forAll(sizing.maxReplicas) };
       const adopted = changedSizing(DEFAULT_SIZING, { ...sizing, ...bounds, ...pinnedTo({ where }, all) });
       this.#assertStill(session, service, plan?.releases[0]);
-      await session.commit(service, changes.adopt(service, adopted, releases, beside));
+      await session.commit(service, changes.adopt(service, adopted, releases, beside, others.length > 0));
     });
   }
 

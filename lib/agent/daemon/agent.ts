@@ -1,4 +1,4 @@
-import { type CellError, counted, toCellError } from "../../base/mod.ts";
+import { type CellError, compareText, counted, toCellError } from "../../base/mod.ts";
 import { home, initHome, type NodeSettings, restrictSecretFiles, stateFile } from "../../host/home/mod.ts";
 import type { NodeStatus } from "../../service/agent_api/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
@@ -152,7 +152,8 @@ export class Agent implements AgentProcess {
       uptimeMs: performance.now() - this.#startedAtMs,
       heartbeatMs: this.heartbeatMs,
       network: cluster.condition,
-      services: services.statuses().map((one) => kept.hasOnlyData(one) ? { ...one, hasOnlyData: true } : one),
+      services: [...services.statuses(), ...kept.waitingStatuses()].sort((a, b) => compareText(a.name, b.name))
+        .map((one) => kept.hasOnlyData(one) ? { ...one, hasOnlyData: true } : one),
     };
   }
 }

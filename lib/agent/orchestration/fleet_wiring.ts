@@ -21,7 +21,7 @@ import { DeployChecks } from "./orders/deploy_checks.ts";
 import { workerVariables } from "./orders/worker_variables.ts";
 import { LocalCommandRedirect } from "./orders/local_command_redirect.ts";
 import { OrderExecutor } from "./orders/order_executor.ts";
-import { hasPublicGateway, type LocalServices } from "../services/mod.ts";
+import { hasPublicGateway, type LocalServices, serviceStatus } from "../services/mod.ts";
 import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
 import { PreviewService } from "./orders/preview_service.ts";
@@ -268,13 +268,22 @@ export class FleetWiring {
     return { ...variables, ...provenVariables(release, isRollingOut) };
   }
 
-  /** The findings of the adoption, and the pinned services that are still held back. No other node stands in for them. */
+  /** The pinned services that are still held back. Without them, a node seems to have lost its services at a reboot. */
+  waitingStatuses(): ServiceStatus[] {
+    const { heldBack, local: { store } } = this.options;
+    const pinned = heldBack.size === 0 ? heldBack : heldBack.intersection(pinnedServicesIn(recordsFile()));
+    return [...pinned].flatMap((name) => store.service(name) ?? []).map((stored) =>
+      serviceStatus(stored, { state: stored.stopped ? "stopped" : "starting", failure: undefined, up: 0 })
+    );
+  }
+
   findings(): KnownFinding[] {
-    const starting = [...this.options.heldBack].filter((service) => {
-      const size = this.fleet.desiredState(service)?.size;
-      return size !== undefined && isPinned(size) && !size.isStopped;
-    }).map((service) => ({ code: "service-starting", service, text: "it waits for the cluster's records" } as const));
-    return [...this.adopter.findings(), ...starting];
+    const text = "it waits for the cluster's records";
+    const starting = this.waitingStatuses().filter(({ state }) => state === "starting");
+    return [
+      ...this.adopter.findings(),
+      ...starting.map(({ name }) => ({ code: "service-starting", service: name, text } as const)),
+    ];
   }
 
   /** Whether a service has data on this node, or may have. */

@@ -29,7 +29,7 @@ export { type RequestVariables, UNREADABLE_NAME, variablesOfRequest } from "./re
 export type { SealedPort, SecretValues } from "./sealed_port.ts";
 export { hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 export { waitForSecretsTrial } from "./trial_wait.ts";
-export { withError } from "./service_status.ts";
+export { serviceStatus, withError } from "./service_status.ts";
 export { missingSecrets } from "./missing_secrets.ts";
 export { hasPublicGateway } from "./public_gateway.ts";
 export { forcedOverlapWarnings } from "./forced_overlap.ts";

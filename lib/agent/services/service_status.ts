@@ -29,7 +29,10 @@ export function instanceStatus(view: InstanceView, facts: InstanceFacts): Instan
 }
 
 /** One service, as callers of the agent see it. */
-export function serviceStatus(stored: StoredService, view: ServiceView): ServiceStatus {
+export function serviceStatus(
+  stored: StoredService,
+  view: Pick<ServiceView, "state" | "failure" | "up">,
+): ServiceStatus {
   const { name, replicas, minReplicas, maxReplicas, idleMs, releases } = stored;
   return {
     name,

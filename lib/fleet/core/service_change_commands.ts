@@ -399,13 +399,19 @@ export class ServiceChanges {
     sizing: Sizing,
     releases: readonly Omit<Release, "id">[],
     beside: readonly number[],
+    isShared = false,
   ): Change {
     if (beside.length > OLD_SPECIES_MAX) {
       throw refusal(`it has more than ${OLD_SPECIES_MAX} old species. End one: cell rm ${service} --species SPECIES`);
     }
     const [newest, ...older] = releases.map((release) => ({ ...release, id: this.newId() }));
     const history = [{ ...newest!, ...beside.length > 0 && { beside } }, ...older];
-    return [...this.resize(service, sizing), adoptedCode(this.core.records.table.get("code", service)?.body, history)];
+    const before = this.core.records.table.get("code", service)?.body;
+    // Other nodes may have changed a secret meanwhile, and only a release that continues their history gets it.
+    const code = isShared && beside.length === 0
+      ? nextCode(before, { ...newest!, again: 0, observeMs: undefined, history: before!.releases })
+      : adoptedCode(before, history);
+    return [...this.resize(service, sizing), code];
   }
 
   remove(service: string): Change {

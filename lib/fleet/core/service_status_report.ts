@@ -330,6 +330,10 @@ function notesOf(
   const unused = all.filter(({ status }) => !status.isHeld && status.hasData && !status.isByHand && release !== null)
     .filter(({ status }) => plan.copies === undefined || status.copy === undefined)
     .filter(({ node }) => !plan.shares.has(node.id) && !forked.includes(node)).map(({ node }) => node.name);
+  const namesakes = all.filter(({ node, status }) =>
+    status.isByHand && isPinned(plan.size) && !plan.shares.has(node.id)
+  )
+    .map(({ node }) => node.name);
   const byHandText = release === null ? "still a node's own service" : "taken over from a node's own service";
   // Assume that a user deleted the files if their node is live and reports none. Files on a removed node are still
   // reported.
@@ -348,6 +352,9 @@ function notesOf(
     ...empty.map(({ node, status }) => `${node.name} started without the data on ${status.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) =>
       `${node} hands the service over when the new instances are up`
+    ),
+    ...namesakes.map((node) =>
+      `${node} has a service of this name as its own, which gets calls too: cell health --all`
     ),
     ...(unused.length === 0 ? [] : [`files in data/ on ${unused.join(", ")} are not in use`]),
     ...(byHand.length === 0 ? [] : [`${byHandText} on ${byHand.join(", ")}`]),

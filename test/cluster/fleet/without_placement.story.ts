@@ -69,6 +69,26 @@ test("--on stops, restarts and removes it on one node", async () => {
   expect(await instances()).toEqual(["1 of release 5 on ann"]);
 });
 
+test("a node that returns brings its newer code, but no older secret", async () => {
+  await ann.deploy("pair", source("v1"), QUICK);
+  await ann.ok(["secret", "set", "pair", "TOKEN"], { stdin: "old" });
+  await ann.deploy("pair", source("v1"), [...QUICK, "--on", "cid"]);
+  await cid.ok(["leave"]);
+  await ann.cell(["secret", "set", "pair", "TOKEN"], { stdin: "new" });
+  await until(async () => await ann.call<string>("pair", "settings") === "v1,,new", "the new secret");
+  await cid.deploy("pair", source("v2"), QUICK);
+  await cid.ok(["join"]);
+  for (const node of [ann, cid]) {
+    await until(async () => await node.call<string>("pair", "settings") === "v2,,new", `both on ${node.name}`);
+  }
+});
+
+test("a rebooted node lists its services before it has heard from the others", async () => {
+  await ann.kill();
+  expect((await ann.ok(["up"])).stderr).toContain("2 services");
+  await until(async () => (await instances()).join() === "1 of release 5 on ann", "hello to be back");
+});
+
 test("once it has data, --on is refused with the file's name", async () => {
   await ann.call("hello", "save");
   const { exit, stderr } = await ann.cell(["deploy", "hello.ts", "--on", "cid"]);
@@ -109,6 +129,7 @@ test("a machine that joins keeps its scaling rules and its earlier releases, and
     .toMatchObject({ exit: 1, stderr: expect.stringContaining("it would replace another twin on dan") });
   expect(await ann.cell(["move", "twin", "ann", "dan"]))
     .toMatchObject({ exit: 1, stderr: expect.stringContaining("dan has another service of this name") });
+  expect((await ann.ok(["status", "--all"])).stdout).toContain("dan has a service of this name as its own");
   await dan.ok(["rm", "twin"]);
   expect(await ann.call<string>("twin", "settings")).toBe("of ann,,");
 

@@ -4,7 +4,7 @@ import { roleOf } from "../../../package/mod.ts";
 import { encodeRules } from "../../../service/scaling_rules/mod.ts";
 import { neededReleases, type StoredService } from "../../../state/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../../deployed/mod.ts";
-import { historyOf, type LocalServices } from "../../services/mod.ts";
+import { historyOf, type LocalServices, UNREADABLE_NAME } from "../../services/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 
 /**
@@ -27,6 +27,8 @@ export async function adoptionOf(
   let settings = stored.releases.at(-1)!.marks.sealed;
   for (const release of historyOf(stored)) {
     const env = await sealed.variablesOf(service, release);
+    // A node that was added later cannot read the variables of every earlier release.
+    if (UNREADABLE_NAME in env && !stored.releases.some(({ number }) => number === release.number)) continue;
     const before = { service, package: release.package, settings };
     settings = await manager.settings.seal({ service, before, env, readers: [self] });
     const { number, package: sha256, species, createdAtMs, marks: { again = 0 } } = release;
