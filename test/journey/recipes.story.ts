@@ -112,7 +112,7 @@ describe.skipIf(isSkipped)("a reader follows", () => {
     await reader.type("curl -u me:sesame https://photos.example.com/cat.txt", ["a cat"]);
     await reader.type("cell stop photos --remote root@vps");
     await reader.type(`ssh root@vps umount -n ${share}`);
-    await reader.type("cell restart photos --remote root@vps", [`error: ...${share}...`]);
+    await reader.type("cell restart photos --remote root@vps", ["error: photos: ...", `...${share}...`]);
   }, RECIPE_MS_MAX);
 
   test("cloudflare.md, with the laptop as the proxy", async () => {

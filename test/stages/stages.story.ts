@@ -34,8 +34,8 @@ const eventsIn = async (list: string, ...stage: string[]) =>
   (await ann.json<{ event: string }[]>(["events", list, "--json", ...stage])).map(({ event }) => event).sort();
 const schedules = async () =>
   (await ann.json<{ schedules: ScheduleStatus[] }>(["events", "--json", ...STAGE])).schedules;
-const keptNames = async (...stage: string[]) =>
-  (await ann.json<FleetStatus>(["status", "--all", "--json", ...stage])).services.map(({ name }) => name);
+const serviceNames = async (...stage: string[]) =>
+  (await ann.json<FleetStatus>(["status", "--all", "--json", ...stage])).services.map(({ name }) => name).sort();
 
 /** The output of a child of the stage's web. One that does not know its stage stands for an old client. */
 const child = (knowsStage: boolean, ...words: string[]) =>
@@ -52,7 +52,7 @@ test("calls, events, schedules and rows stay on their side", async () => {
   expect(await rows(...STAGE)).toEqual(["event trial", "nightly", "trial from web"]);
   expect(await eventsIn("delayed")).toEqual(["placed", "placed--pr-17"]);
   expect(await eventsIn("delayed", ...STAGE)).toEqual(["placed--pr-17"]);
-  expect(await keptNames(...STAGE)).toEqual(["db--pr-17", "orders--pr-17", "web--pr-17"]);
+  expect(await serviceNames(...STAGE)).toEqual(["db--pr-17", "orders--pr-17", "web--pr-17"]);
 }, 2 * MINUTE);
 
 test("so do secrets, used ports, keys and locks", async () => {
@@ -105,7 +105,7 @@ test("a gateway's token is for the services of the stage", async () => {
 }, 2 * MINUTE);
 
 test("bad input changes nothing", async () => {
-  const before = await keptNames();
+  const before = await serviceNames();
   expect(await refusal("rm", "orders", "--stage", "")).toContain("--stage: the stage's name is empty");
   expect((await ann.cell(["rm", "orders"], { env: { CELL_STAGE: "" } })).stderr).toContain(
     "CELL_STAGE: the stage's name is empty",
@@ -119,7 +119,7 @@ test("bad input changes nothing", async () => {
   const plain = ann.write("plain.ts", 'export const token = (): string => "plain";');
   await ann.ok(["deploy", plain, "--name", "plain--pr-17"]);
   expect(await refusal("deploy", plain, ...STAGE)).toContain("a service outside of the stage pr-17 has this name");
-  expect(await keptNames()).toEqual(before);
+  expect(await serviceNames()).toEqual([...before, "plain--pr-17"].sort());
 }, 2 * MINUTE);
 
 test("a removed stage leaves only its files, and a later one is told of them", async () => {
@@ -144,7 +144,7 @@ test("a removed stage leaves only its files, and a later one is told of them", a
   expect(stderr).toContain("the stage pr-17 is removed: 3 services, 3 events, 1 key, 2 waiting secrets");
   expect((await bob.cell(["secret", "ls", "later", ...STAGE])).stdout).not.toContain("KEY");
   expect([await eventsIn("dead"), await eventsIn("delayed")]).toEqual([["placed"], ["placed"]]);
-  expect(await keptNames()).toEqual(["db", "orders", "rates", "web"]);
+  expect(await serviceNames()).toEqual(["billing", "db", "orders", "plain--pr-17", "rates", "web"]);
   expect((await ann.ok(["kv", "ls", "cell-stage/"])).stdout).not.toContain("pr-17");
   expect(await ann.call<string[]>("web", "keys", "shop")).toEqual(["shop/last=real"]);
   expect(await ann.call<string>("plain--pr-17", "token")).toBe("plain");
@@ -182,7 +182,8 @@ export const add = (): number => Number(db.run("INSERT INTO posts DEFAULT VALUES
   await ann.ok(["kv", "put", "color", "red", ...STAGE]);
   expect(await refusal("rm", ...STAGE)).toContain("the applications blog and shop share the stage pr-17");
   expect((await ann.ok(["rm", "--delete-data", ...STAGE], blog)).stderr).toContain("2 data folders");
-  expect(await keptNames(...STAGE)).toEqual(["db--pr-17", "orders--pr-17", "web--pr-17"]);
+  // A list selects by name, so it also has the service that only looks like one of the stage.
+  expect(await serviceNames(...STAGE)).toEqual(["db--pr-17", "orders--pr-17", "plain--pr-17", "web--pr-17"]);
   expect((await ann.ok(["kv", "get", "color", ...STAGE])).stdout.trim()).toBe("red");
   expect([folders("posts--pr-17"), folders("orders--pr-17")]).toEqual([0, 1]);
   await deployBlog();

@@ -55,6 +55,13 @@ const ann = cluster.node("ann");
 let gateways: TestGateway[];
 
 beforeAll(async () => {
+  // Two releases that have passed their trials overlap for good only if their nodes join after the deploys.
+  for (const node of cluster.nodes.slice(0, 2)) {
+    node.write("shop/index.ts", PROGRAM.replaceAll("WORD", node.name));
+    node.write("shop/cell.toml", '[cell.http]\nhosts = ["shop.example.com"]\nmethods = "/rpc"\n');
+    await node.up();
+    await node.ok(["deploy", "shop"]);
+  }
   await cluster.form();
   await untilNodeSpecsKnown(cluster.nodes);
   gateways = await Promise.all(cluster.nodes.map((node) => TestGateway.start(node)));
@@ -89,11 +96,6 @@ async function expectWorking(tab: Tab, version: number): Promise<void> {
 }
 
 test("a visitor of a program stays with its release at every gateway, and gets the other's hashed assets", async () => {
-  for (const node of cluster.nodes.slice(0, 2)) {
-    node.write("shop/index.ts", PROGRAM.replaceAll("WORD", node.name));
-    node.write("shop/cell.toml", '[cell.http]\nhosts = ["shop.example.com"]\nmethods = "/rpc"\n');
-    await node.ok(["deploy", "shop"]);
-  }
   const host = "shop.example.com";
   const visits = await Promise.all(gateways.map((gateway) =>
     until(async () => {
@@ -178,7 +180,7 @@ test.skipIf(lacksTools("chromium") || (!existsSync(VITE_FOLDER) && skipsWithout(
     for (const [node, instances] of [[ann, "2"], [cluster.node("bob"), "1"]] as const) {
       node.write("chat/server.cjs", CHAT);
       node.write("chat/cell.toml", CHAT_SETTINGS);
-      await node.ok(["deploy", "chat", "--instances", instances]);
+      await node.ok(["deploy", "chat", "--instances", instances, "--on", node.name]);
     }
     for (const node of cluster.nodes) await until(async () => (await node.discover("chat")).length === 3, "instances");
     const origins = gateways.map((gateway) => `http://chat.localhost:${gateway.portOf("http")}`);

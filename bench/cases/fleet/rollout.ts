@@ -7,7 +7,7 @@ const SECONDS_MAX = 10;
 /** From typing `cell deploy` to its end, with the default time of observation. */
 export const rollout: Case = {
   name: "fleet-rollout",
-  summary: "a new release and a rollback of a kept service on three nodes, beside a new release on one node",
+  summary: "a new release and a rollback of a service on three nodes, beside a new release on one node",
   needsBinary: true,
   async measure(context) {
     const cluster = await KeptCluster.start(context, 3);
