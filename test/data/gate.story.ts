@@ -83,10 +83,6 @@ async function deploy(node: ClusterNode, name: string, files: Record<string, str
   await node.ok(["deploy", name]);
 }
 
-function deployWitness(node: ClusterNode): Promise<void> {
-  return deploy(node, "witness", { "witness.ts": WITNESS, "cell.toml": '[cell]\nentry = "witness.ts"\n[cell.tcp]' });
-}
-
 async function untilInSync(): Promise<void> {
   await until(
     async () => {
@@ -140,7 +136,7 @@ describe.skipIf(process.platform !== "linux")("the output gate", () => {
     const config = '[cell]\nentry = "vault.ts"\nuses = ["witness"]\n[cell.http]\n[cell.data]\ncopies = 2';
     await deploy(cluster.nodes[0]!, "vault", { "vault.ts": VAULT, "thread.ts": THREAD, "cell.toml": config });
     await untilInSync();
-    await deployWitness(owner);
+    await deploy(owner, "witness", { "witness.ts": WITNESS, "cell.toml": '[cell]\nentry = "witness.ts"\n[cell.tcp]' });
     const { instance } = (await owner.ask<InstanceStatus[]>("instances")).find(({ service }) => service === "vault")!;
     vault = createClient(await dialUnix(join(owner.home, "run", `${instance}.sock`)));
   }, LIMIT_MS);
@@ -176,12 +172,14 @@ describe.skipIf(process.platform !== "linux")("the output gate", () => {
   }, LIMIT_MS);
 
   test("the next owner delivers the waiting events in order", async () => {
+    // A service cannot get another node once its only one is away.
+    await owner.ok(["deploy", "witness", "--on", follower.name]);
     await owner.ok(["stop", "witness"]);
     const events = Array.from({ length: 20 }, (_, index) => `event-${index}`);
     // Call the service, not the first worker, which has ended if the agent's restart outlasted its lease.
     for (const what of events) await owner.call("vault", "publish", what);
     await owner.kill();
-    await deployWitness(follower);
+    await follower.ok(["restart", "witness", "--on", follower.name]);
     await follower.ok(["data", "takeover", "vault", "--yes"]);
     await until(async () => (await heard(follower)).includes(events.at(-1)!), "the last event", MINUTE);
     expect([...new Set(await heard(follower))]).toEqual(events);

@@ -69,12 +69,15 @@ test.skipIf(lacksTools("sqlite3"))(
     await using cluster = await TestCluster.start(1);
     const node = cluster.node("node-1");
     await node.deploy("hello", HELLO);
+    await node.ok(["deploy", "consensus"]);
     await type(node, [COPY_STATE!], HERE);
     await node.deploy("later", HELLO);
     await damageState(node);
     await type(node, PUT_COPY_IN_PLACE, HERE);
     await untilGreeting(node);
-    expect((await node.status()).services.map(({ name }) => name)).toEqual(["hello"]);
+    // Only the copy has the role, and only the cluster's records have the later service.
+    await until(async () => (await node.cell(["call", "later", "greet"])).stdout === '"Hello"\n', "later to answer");
+    expect((await node.status()).services.map(({ name }) => name).sort()).toEqual(["consensus", "hello", "later"]);
     expect(statSync(join(node.home, "state.db")).mode & 0o777).toBe(0o600);
   },
 );
