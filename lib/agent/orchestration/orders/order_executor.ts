@@ -275,7 +275,8 @@ export class OrderExecutor implements SupervisorPort {
     const marks = { kept, sealed: release.settings, isLeased: order.isLeased || undefined, beforeRelease, canary };
     const olds = await this.#oldSpecies(service, order);
     await this.#change(service, () => {
-      if (isThere || this.#adopt(service, order, olds)) this.#configure(service, order, olds);
+      const isStored = isThere || this.#adopt(service, order, olds) || this.#endSpecies(service, order);
+      if (isStored) this.#configure(service, order, olds);
       else this.#install(service, order, code, marks, olds);
     });
     this.#pruning ??= setTimeout(() => {
@@ -362,6 +363,22 @@ export class OrderExecutor implements SupervisorPort {
     // An old species that cannot be fetched yet is no difference.
     if (olds.length === beside.length) onNewerHere(service);
     throw new CellError("UNAVAILABLE", "this node has a newer release of its own, which the cluster adopts");
+  }
+
+  /** Marks a running release as the ordered one, if the order only ends other species. Returns whether it has. */
+  #endSpecies(service: string, { release: { number, id, ...code }, beside, isLeased }: Order): boolean {
+    const { store } = this.options.local;
+    const releases = this.#stored(service)?.releases ?? [];
+    const ended = releases.filter(({ species }) => ![code, ...beside].some((one) => one.species === species));
+    const newest = releases.findLast((one) => !ended.includes(one));
+    if (newest?.package !== code.package || newest.marks.sealed !== code.settings || !newest.marks.kept) return false;
+    if (ended.length === 0 || isLeased || releases.some(({ role }) => role !== "active")) return false;
+    store.atomically(() => {
+      for (const { species } of ended) store.removeSpecies(service, species);
+      store.mark(service, { kept: { number, id }, maySleep: undefined }, newest.number);
+    });
+    this.#reload(service);
+    return true;
   }
 
   /**
