@@ -132,7 +132,7 @@ export class DesiredStateEditor {
           : (await this.#checked(session, { ...request, canary: undefined }, species, check)).sizingNow;
         this.#assertStill(session, service, current);
         const resized = changes.configure(service, configured());
-        await session.commit(service, resized);
+        await session.commit(service, resized.length === 0 ? changes.retry(service) : resized);
         return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
       }
       const next = changes.release(

@@ -159,6 +159,8 @@ test("what never came up is replaced by a deploy of what does, and tried again b
   const path = machine.write("first.ts", broken);
   expect((await machine.cell(["deploy", path])).exit).toBe(1);
   await machine.untilInstances("first", "to be a crash loop", ([one]) => one?.state === "crash-looping");
+  const again = await machine.cell(["deploy", path]);
+  expect(again).toMatchObject({ exit: 1, stderr: expect.stringContaining("not ready") });
   writeFileSync(join(machine.home, "data/first/ready"), "");
   await machine.ok(["deploy", path]);
   expect(await machine.call<string>("first", "state")).toBe("ready");

@@ -264,6 +264,16 @@ export class ServiceChanges {
     return this.resize(service, this.core.report(plan).service.isRollingOut ? tiedTo(plan.code, sizing, plan) : sizing);
   }
 
+  /** Returns the records for a deploy that changes nothing. A pinned service that is down starts again at once. */
+  retry(service: string): Change {
+    const plan = this.require(service);
+    const { up, holders } = this.core.report(plan).service;
+    if (up > 0 || !isPinned(plan.size) || !holders.some(({ state }) => ["failed", "skipped"].includes(state))) {
+      return [];
+    }
+    return this.resize(service, this.adjusted(service, ({ restarts }) => ({ restarts: restarts + 1 })));
+  }
+
   /**
    * Returns a `SizeRecord` with new settings. Returns no record if the settings are unchanged and other nodes still
    * accept the existing record's signer and date.
