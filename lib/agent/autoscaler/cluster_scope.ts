@@ -19,6 +19,8 @@ import type { LocalFacts, NodePosition, Scope } from "./scaling_scope.ts";
 
 /** How long a node gets no new instances of a service after it failed to start the ones assigned to it. */
 const BLOCKED_MS = 1 * MINUTE;
+/** How long a pinned service's first release, which has no trial, fails on a violated rule. Later the rule is ignored. */
+const FIRST_START_MS = 1 * MINUTE;
 
 interface Own {
   extra: number;
@@ -80,8 +82,15 @@ export class ClusterScope implements Scope {
     return this.fleet.view?.isListening === false && this.settingsOf(service)!.mode !== "manual";
   }
 
+  isAlone(service: string): boolean {
+    const pinned = this.fleet.desiredState(service)?.size.pinned;
+    return pinned?.length === 1 && pinned[0]!.node === this.self();
+  }
+
   isOnTrial(service: string): boolean {
-    return this.fleet.desiredState(service)?.code.phase === "rolling";
+    const { code, size } = this.fleet.desiredState(service) ?? {};
+    const first = code?.lastNumber === 1 && size!.pinned.length > 0 ? code.releases[0] : undefined;
+    return code?.phase === "rolling" || (first !== undefined && Date.now() - first.createdAtMs < FIRST_START_MS);
   }
 
   /**
@@ -153,7 +162,7 @@ export class ClusterScope implements Scope {
     return this.fleet.view?.node(node)?.name ?? node;
   }
 
-  publish(service: string, { record, extra }: Outcome): void {
+  publish(service: string, { record, extra }: Pick<Outcome, "record" | "extra">): void {
     if (record !== undefined) this.fleet.note(service, encodeDemand(record));
     const own = this.#own.get(service);
     if (own === undefined) return;

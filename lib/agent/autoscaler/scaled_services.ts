@@ -125,10 +125,16 @@ export class ScaledServices {
     if (view.serving.length > 0 || view.isCrashLooping) return;
     this.#headroom!.measure();
     const policy = effectivePolicy(settings, new Date());
-    // A cluster-wide service starts at most this node's share of the instances: the other nodes have their own callers.
-    const count = scope === this.#node
-      ? autoscaler.wake(waiting, { policy, extra: view.target, ...this.#headroomFor(service, view) }, this.host.now())
-      : burstOf(waiting, policy);
+    // A service of several nodes starts at most this node's share of the instances: the others have their own callers.
+    let count = burstOf(waiting, policy);
+    if (scope!.isAlone(service)) {
+      const { room } = this.#headroomFor(service, view);
+      const { members, extra } = scope!.positionOf(service, { target: view.target, room });
+      const base = members[0]?.base ?? 0;
+      const share = autoscaler.wake(waiting, policy, { base, extra, room }, this.host.now());
+      scope!.publish?.(service, { record: undefined, extra: share - base });
+      count = Math.min(count, share);
+    }
     if (count <= view.target) return;
     this.host.apply(this.host.core.advise(service, { count, least: 0, latenciesMs: new Map() }, this.host.now()));
   }
@@ -165,7 +171,7 @@ export class ScaledServices {
     return reportOf({
       service,
       settings,
-      isKept: scope !== this.#node,
+      isKept: !scope.isAlone(service),
       view: this.host.core.scaling(service, now) ?? ABSENT,
       explanation: this.#autoscalers.get(service)?.autoscaler.explain(),
       notes: [

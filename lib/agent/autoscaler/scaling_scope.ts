@@ -37,6 +37,8 @@ export interface Scope {
   settingsOf(service: string): ScalingSettings | undefined;
   /** Whether the autoscaler should measure the service: it has scaling rules and is allowed to run. */
   isMeasured(service: string): boolean;
+  /** Whether the service is deployed on this node, and no other node may run it. */
+  isAlone(service: string): boolean;
   /** Whether a deploy is in progress that a violated scaling rule can still fail. */
   isOnTrial(service: string): boolean;
   /** Updates the scope's state for a measured service whose settings may have changed. */
@@ -50,7 +52,7 @@ export interface Scope {
   /** The name of another node. */
   nameOf?(node: string): string;
   /** Makes the outcome of a tick known to the other nodes, and to the cluster's placement. */
-  publish?(service: string, outcome: Outcome): void;
+  publish?(service: string, outcome: Pick<Outcome, "record" | "extra">): void;
   /** Drops the state of a service that is no longer autoscaled. */
   withdraw?(service: string): void;
 }
@@ -85,6 +87,10 @@ export class NodeScope implements Scope {
   isMeasured(service: string): boolean {
     const stored = this.deployed.get(service);
     return stored !== undefined && !stored.stopped && scalingModeOf(stored) !== "manual";
+  }
+
+  isAlone(): boolean {
+    return true;
   }
 
   isOnTrial(): boolean {

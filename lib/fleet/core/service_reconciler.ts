@@ -84,6 +84,7 @@ export class ServiceReconciler {
    */
   #upSinceMs = Infinity;
   #waitsSinceMs = Infinity;
+  #firstStepMs: number | undefined;
   readonly #restarts = new RollingRestartTracker();
   readonly #leaseBackoff = new ExactlyOneFailureBackoff();
   /**
@@ -108,6 +109,7 @@ export class ServiceReconciler {
   /** Applies the plan on this node. Returns the node's status, or undefined if it has nothing to report. */
   step(plan: Plan, self: MemberNode, local: LocalState | undefined): NodeStatus | undefined {
     const nowMs = this.options.steadyMs();
+    this.#firstStepMs ??= nowMs;
     const own = plan.reports.get(self.id)?.status;
     const isStopped = isStoppedOn(plan.size, self.id);
     const ownPlan = isStopped ? { ...plan, size: { ...plan.size, isStopped } } : plan;
@@ -161,8 +163,12 @@ export class ServiceReconciler {
     // return.
     const isUnneeded = hasSurplus && (areChosenUp(plan) || (isWaitingForFiles(plan) && !isFirstTrial(plan)));
     this.#upSinceMs = isUnneeded ? Math.min(this.#upSinceMs, nowMs) : Infinity;
+    // A new agent's plan lacks the extra instances until the autoscaler has found them.
+    const lacksExtras = hasSurplus && plan.size.policy.length > 0 &&
+      !this.#hasCome(this.#firstStepMs! + SURPLUS_MS, nowMs);
     // A pinned service shrinks on each node by itself, so there is no other node to wait for.
-    const mayEnd = (isChosen && isPinned(plan.size)) || this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
+    const mayEnd = (isChosen && isPinned(plan.size) && !lacksExtras) ||
+      this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
     if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
     // A node that the placement did not choose, and whose release has failed or left the history, has no release to
     // fall back to. Its instances keep serving until the chosen nodes are up, but stop at once if those nodes need the

@@ -79,7 +79,7 @@ export interface ScalingReport {
   service: string;
   /** "auto": the load decides. "fixed": `scale` has set the number. "manual": the service has no target. */
   mode: "auto" | "fixed" | "manual";
-  /** Whether the cluster manages the service. The report's counts then cover the whole cluster instead of one node. */
+  /** Whether the report's counts cover the whole cluster, because other nodes may run the service. */
   isKept: boolean;
   /** The minimum instance count at this time of day. */
   min: number;

@@ -167,7 +167,8 @@ test("a node without headroom says so", () => {
 test("a sleeping service stays asleep, and waiting callers start several instances", () => {
   const node = new SingleNodeHarness(0, { min: 0, max: 3, targets: { inFlight: 10 } });
   expect(node.run(100, {})).toEqual([]);
-  const wake = (waiting: number) => node.autoscaler.wake(waiting, { policy: node.policy, extra: 1, room: 9 }, node.now);
+  const wake = (waiting: number) =>
+    node.autoscaler.wake(waiting, node.policy, { base: 0, extra: 1, room: 9 }, node.now);
   expect([1, 10, 11, 500].map(wake)).toEqual([1, 1, 2, 3]);
 });
 

@@ -126,11 +126,12 @@ export class Autoscaler {
   }
 
   /**
-   * Returns how many instances to start, at least `extra`, when `waiting` callers wake a service that has no instances.
+   * Returns how many instances to run, at least `base + extra`, when `waiting` callers wake a sleeping service.
    * Only for a service that is deployed on this node alone.
    */
-  wake(waiting: number, { policy, extra, room }: Pick<TickInput, "policy" | "extra" | "room">, now: number): number {
-    const count = this.#extra = Math.max(extra, Math.min(burstOf(waiting, policy), extra + room));
+  wake(waiting: number, policy: Policy, own: Record<"base" | "extra" | "room", number>, now: number): number {
+    this.#extra = Math.max(own.extra, Math.min(burstOf(waiting, policy) - own.base, own.extra + own.room));
+    const count = own.base + this.#extra;
     this.#controller.follow(this.#wanted, count, now);
     this.#decide(count, counted(waiting, "caller waits", "callers wait"), now);
     return count;
