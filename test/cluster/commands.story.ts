@@ -109,14 +109,13 @@ test("names that run only on other nodes are described, checked, compared, measu
   expect(measured).toMatchObject({ errors: 0, transport: expect.stringMatching(/^(quic|tls)$/) });
 });
 
-test("what is here only elsewhere is answered with where, and with what to write", async () => {
-  for (const args of [["scale", "hello", "2"], ["stop", "hello"], ["restart", "hello"], ["rm", "hello"]]) {
-    const refused = await board.cell(args);
-    expect(refused, args.join(" ")).toMatchObject({
-      exit: 3,
-      stderr: expect.stringContaining("It runs on vps: add --on vps"),
-    });
-  }
+test("a service of another node is changed from here, and looking for it here says where it is", async () => {
+  await board.ok(["scale", "hello", "2"]);
+  expect(await everywhere()).toEqual([expect.stringMatching(/^vps\//), expect.stringMatching(/^vps\//)]);
+  await board.ok(["stop", "hello"]);
+  await untilDiscovered(board, "hello", []);
+  await board.ok(["restart", "hello"]);
+  await until(async () => (await board.discover("hello")).length === 2, "both instances");
   expect((await board.cell(["ps", "hello"])).stderr).toContain("It runs on vps: add --all");
   expect((await board.cell(["logs", "hello"])).stderr).toContain("cell logs vps/hello");
   expect((await board.cell(["call"])).stderr).toContain("On other nodes: hello.");
@@ -135,13 +134,13 @@ test("the agent of another node executes its binary anew, and everything goes on
   expect(await board.call<string>("hello", "greet", "again")).toBe("Hello, again!");
 });
 
-test("replicas are spread over regions, and forgotten where that is said", async () => {
+test("replicas are spread over regions, and removed together", async () => {
   const spread = await pi.ok(["deploy", "hello.ts", "--spread", "region", "--replicas", "4", "--json"]);
-  const { nodes } = JSON.parse(spread.stdout) as { nodes: { node: string; up: number; error: unknown }[] };
-  expect(nodes.map(({ node, up, error }) => [node, up, error])).toEqual([
-    ["board", 1, null],
-    ["pi", 1, null],
-    ["vps", 2, null],
+  const { nodes } = JSON.parse(spread.stdout) as { nodes: { node: string; up: number; state: string }[] };
+  expect(nodes.map(({ node, up, state }) => [node, up, state])).toEqual([
+    ["board", 1, "up"],
+    ["pi", 1, "up"],
+    ["vps", 2, "up"],
   ]);
   expect((await everywhere()).map((path) => path.split("@")[0])).toEqual([
     "board/hello",
@@ -153,9 +152,9 @@ test("replicas are spread over regions, and forgotten where that is said", async
   for (const name of ["eu", "us", "attic", "cellar", "pi \\*", "board", "vps"]) {
     expect(tree).toMatch(new RegExp(`\\b${name}`));
   }
-  for (const { name } of cluster.nodes) {
-    expect((await pi.ok(["rm", "hello", "--on", name])).stderr).toEndWith(`hello: removed on ${name}\n`);
-  }
+  expect(await pi.cell(["rm", "hello", "--on", "vps"]))
+    .toMatchObject({ exit: 2, stderr: expect.stringContaining("leave out --on") });
+  expect((await pi.ok(["rm", "hello"])).stderr).toEndWith("hello: removed\n");
   expect(await everywhere()).toEqual([]);
   expect(await pi.cell(["rm", "hello", "--on", "vps"])).toMatchObject({
     exit: 3,
@@ -220,9 +219,12 @@ test("a node that dies is missing from ps --all, then failed, and what is meant 
   });
   const meant = await pi.cell(["scale", "hello", "2", "--on", "vps"]);
   expect(meant).toMatchObject({ exit: 3, stderr: expect.stringContaining("cell up there brings it back") });
-  const { nodes } = await pi.json<{ nodes: Placed[] }>(
-    ["deploy", "hello.ts", "--spread", "node", "--replicas", "2", "--json"],
-  );
+  const deploy = ["deploy", "hello.ts", "--spread", "node", "--replicas", "2", "--replace-after", "1s", "--json"];
+  const { stdout } = await until(async () => {
+    const deployed = await pi.cell(deploy);
+    return deployed.exit === 0 ? deployed : undefined;
+  }, "the cluster to give up on vps");
+  const { nodes } = JSON.parse(stdout) as { nodes: Placed[] };
   expect(nodes.map(({ node }) => node)).toEqual(["board", "pi"]);
   expect((await pi.cell(["doctor"])).stdout).toMatch(
     /warn +cluster +1 of 3 other nodes alive, not vps|warn +cluster +1 of 2/,

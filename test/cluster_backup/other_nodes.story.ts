@@ -52,11 +52,14 @@ test.skipIf(lacksTools("bwrap", "busybox"))(
     }
 
     await board.deploy("lamp", "export function ping(): void {}");
-    await until(async () => (await uncovered()).includes("lamp, which was deployed to board alone"), "its name");
+    await until(async () => await vps.ask("kept", "lamp") !== null, "its record");
+    await untilBackedUp(vps, []);
+    expect(await uncovered()).toEqual([]);
 
     await Promise.all([vps.kill(), board.kill()]);
     await $`find ${vps.home} -mindepth 1 -not -name node.toml -delete`;
-    const { left } = await restore(vps, place);
+    const { left, services } = await restore(vps, place);
+    expect(services).toContainEqual(expect.objectContaining({ name: "lamp", state: "waits" }));
     const steps = left.find((step) => step.startsWith("Only if board will never return: "))!.split(": ")[1]!;
     await vps.ok(["members", "remove", "board"]);
     await using next = new ClusterNode("board");

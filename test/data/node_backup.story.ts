@@ -13,12 +13,17 @@ const RESERVED_BYTES = 32 * MIB;
 const DOUBT = "may not start from this backup";
 
 /** Syncs the same count into each of its files in turn. The large files between them take a backup some time. */
-const PROGRAM = `import os, sqlite3, time
+const PROGRAM = `import mmap, os, sqlite3, time
 os.makedirs("index", exist_ok=True)
 open("index/words", "w").write("excluded")
 cache = sqlite3.connect("cache.db", isolation_level=None)
 cache.executescript("PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS hits AS SELECT 'in the log'")
 with open("reserved", "wb") as file: file.truncate(${RESERVED_BYTES})
+if "MAPS" in os.environ:
+    mapped = open("mapped", "w+b")
+    mapped.truncate(4096)
+    mapping = mmap.mmap(mapped.fileno(), 0)
+    mapping[0] = 1
 files = []
 for number in range(${FILES}):
     with open("%d-large" % number, "wb") as file: file.write(os.urandom(2 << 20))
@@ -122,7 +127,8 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("cell bac
     ["plain", "", "give it [cell.data]"],
     ["copied", "[cell.data]\ncopies = 1\n", "cannot follow the writes to"],
   ])("names the service %s, which has no cut, and so does the restore", async (service, config, why) => {
-    await deploy(service, config, "--keep", config === "" ? "1" : "exactly-one", "--where", `node=${owner.name}`);
+    const placement = ["--keep", config === "" ? "1" : "exactly-one", "--where", `node=${owner.name}`];
+    await deploy(service, config, ...placement, "--env", "MAPS=1");
     await untilWriting(service, [owner]);
     await using backup = await backedUp(owner);
     expectOneMoment(backup);

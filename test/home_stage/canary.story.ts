@@ -124,9 +124,10 @@ test.skipIf(lacksPythonStage())(
     }, "the same few keys of all nodes to go to the canary");
     const [far] = others as [ClusterNode];
     await far.ok(["deploy", "gateway", "--no-tokens"]);
+    let answers: string[] = [];
     await until(
-      async () => Math.abs(countOf("v2", await requestsFrom(far)) - CALLS / 20) <= 1,
-      "5 % of the requests of another node's gateway",
+      async () => Math.abs(countOf("v2", answers = await requestsFrom(far)) - CALLS / 20) <= 1,
+      () => `5 % of the requests of another node's gateway, not ${countOf("v2", answers)}: ${[...new Set(answers)]}`,
     );
     await until(async () => {
       const visits = await far.call<string[]>(`caller-${far.name}`, "visit", `count:=${CALLS}`);

@@ -92,10 +92,12 @@ test("a node that restarts meanwhile still knows what is away, placed or not, an
   await until(async () => (await other.cell(["health", "--all"])).exit === 0, "a healthy cluster");
 });
 
-test("a deploy after cell rm goes to the files, and one to another node warns of them", async () => {
+test("a deploy after cell rm goes to the files, and one to another node is refused", async () => {
   expect((await home.ok(["rm", "hello"])).stderr).toContain(`its files stay on ${other.name}, in data/hello`);
   rmSync(join(home.home, "data", "hello"), { recursive: true });
-  expect((await home.ok(DEPLOY)).stderr).toContain(`hello has files on ${other.name}`);
+  expect(await home.cell(DEPLOY))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining(`it has files in data/hello on ${other.name}`) });
+  await home.ok([...DEPLOY, "--leave-data"]);
   expect((await home.ok(["rm", "hello"])).stderr).toBe("hello: removed\n");
   await home.ok([...DEPLOY, "--keep", "1"]);
   expect(await notes()).toBe("second");
@@ -107,7 +109,7 @@ test("cell rm of a service without placement says that its files stay", async ()
   expect(await other.ok(["rm", "diary", "--on", home.name]))
     .toMatchObject({
       stdout: "",
-      stderr: `diary: removed on ${home.name}\nits files stay on ${home.name}, in data/diary\n`,
+      stderr: `diary: removed\nits files stay on ${home.name}, in data/diary\n`,
     });
   await home.deploy("diary", NOTES);
   expect((await home.ok(["rm", "diary"])).stderr).toBe(
