@@ -17,8 +17,10 @@ export async function provideStore(context: DeployContext, service: string): Pro
     report(context, "store-founding", service, text);
   };
   const remote = context.remote?.client;
+  // The deploy may go through the agent of another node.
+  await using agent = await connectToAgent();
   const node = remote === undefined
-    ? await foundStore(context, context.storeRole(), announce)
+    ? await foundStore({ ...context, agent }, context.storeRole(), announce)
     : await remote.call("foundStore", [], { timeoutMs: FOUNDING_MS_MAX }) as string;
   if (!node) return;
   if (remote !== undefined) announce(node);

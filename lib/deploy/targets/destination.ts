@@ -1,5 +1,5 @@
 import { orElse } from "../../base/mod.ts";
-import { dataSettings, type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
+import { type ServiceConfig, serviceIdentity } from "../../package/mod.ts";
 import { assertNodeAnswers, type KeptHolder, type KeptService } from "../../service/agent_api/mod.ts";
 import { type AgentClient, assertMayName, connectToAgent, nodesOf } from "../../service/agent_client/mod.ts";
 import {
@@ -43,10 +43,7 @@ export async function connectToDestination(
     if (kept !== null) assertNodeAnswers(kept);
     const { source } = release;
     if (isPlaced || name === undefined || (kept !== null && !kept.isPinned)) {
-      // A deploy with `[cell.data]` may found the store, which needs the agent of this home.
-      const owner = name === undefined || dataSettings(config)
-        ? undefined
-        : await ownerOfSettings(agent, source, name, kept);
+      const owner = name === undefined ? undefined : await ownerOfSettings(agent, source, name, kept);
       return await movedTo(owner, { agent, on, target: { kind: "cluster" } });
     }
     if (typeof source !== "string") {

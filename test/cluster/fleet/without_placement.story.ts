@@ -156,3 +156,9 @@ test("after a node is removed, its services can be scaled and deployed anew", as
   await ann.deploy("solo", source("v3"), [...QUICK, "--env", "COLOR=blue"]);
   expect(await ann.call<string>("solo", "settings")).toBe("v3,blue,");
 });
+
+test("[cell.data] from a node that does not run it keeps its variables", async () => {
+  bob.write("cell.toml", "[cell.data]\ncopies = 2\n");
+  await bob.deploy("solo", source("v4"), QUICK);
+  expect(await bob.call<string>("solo", "settings")).toBe("v4,blue,");
+});
