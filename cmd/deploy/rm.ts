@@ -117,7 +117,9 @@ async function remove(
   const isKept = kept !== null;
   if (species === undefined && isKept) await confirmKeyRemoval(agent, service, yes);
   if (species === undefined && !isRetained) await retainOrConfirm(agent, [service], yes);
-  const others = kept?.isPinned && species === undefined ? (await agent.whereabouts(service)).deployedOn : [];
+  const others = kept?.isPinned && species === undefined
+    ? (await agent.whereabouts(service)).deployedOn.filter((name) => !kept.holders.some(({ node }) => node === name))
+    : [];
   warn(
     others.map((node) => `${node} has another ${service}, which stays. To remove it: cell rm ${service} --on ${node}`),
   );

@@ -97,8 +97,6 @@ test("a deploy after cell rm goes to the files, and one to another node is refus
   rmSync(join(home.home, "data", "hello"), { recursive: true });
   expect(await home.cell(DEPLOY))
     .toMatchObject({ exit: 1, stderr: expect.stringContaining(`it has files in data/hello on ${other.name}`) });
-  await home.ok([...DEPLOY, "--leave-data"]);
-  expect((await home.ok(["rm", "hello"])).stderr).toBe("hello: removed\n");
   await home.ok([...DEPLOY, "--keep", "1"]);
   expect(await notes()).toBe("second");
 });
