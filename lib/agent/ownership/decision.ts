@@ -1,6 +1,5 @@
 import type { DesiredState, Exemption, FutileFailover, ReservationCause } from "../../fleet/core/mod.ts";
 import type { Copy, Placement } from "./ports.ts";
-import type { CopySettings } from "../../data/replication/mod.ts";
 
 /**
  * How the cluster's records want a service's data kept.
@@ -44,7 +43,11 @@ export function modeOf(desired: DesiredState | undefined): Mode {
 }
 
 /** The keys of `[cell.data]` that decide about a reservation. */
-type ReservationSettings = Pick<CopySettings, "copies" | "failover" | "stayUp">;
+export interface ReservationSettings {
+  readonly copies: number;
+  readonly failover?: "automatic" | "manual" | undefined;
+  readonly stayUp?: boolean | undefined;
+}
 
 /** The facts by which an owner decides about a reservation. */
 export interface ReservationFacts {
