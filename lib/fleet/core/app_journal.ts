@@ -7,7 +7,7 @@
  * run, so a failure undoes only its own changes. If it continues the interrupted deploy, the records' `deploy` field
  * refers to the interrupted deploy, and a rollback undoes both.
  */
-import { CellError, compareText, DAY } from "../../base/mod.ts";
+import { CellError, compareText, DAY, withPinnedNodes } from "../../base/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
 import { obeys } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
@@ -112,7 +112,10 @@ export class AppJournal {
 
   #finished(record: AppRecord, deploy: number): AppRecord {
     // Save the previous settings only if the deploy changed them. Otherwise a rollback would undo a later `cell scale`.
-    const isSame = isSameBody(record, { ...record, sizing: this.#snapshot(record.app, record.service).sizing });
+    const { sizing } = this.#snapshot(record.app, record.service);
+    // A service that has joined the application has lost its pins, which no rollback brings back.
+    const before = record.sizing && { ...record.sizing, where: withPinnedNodes(record.sizing.where, []) };
+    const isSame = isSameBody({ ...record, sizing: before }, { ...record, sizing });
     return { ...record, isPending: false, deploy, sizing: isSame ? undefined : record.sizing };
   }
 
