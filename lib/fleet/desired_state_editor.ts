@@ -38,6 +38,7 @@ import {
   type SecretChange,
   type Sizing,
   started,
+  SURPLUS_MS,
 } from "./core/mod.ts";
 import type { FleetDriver } from "./fleet_driver.ts";
 import type { FleetSession } from "./core_io_session.ts";
@@ -391,6 +392,23 @@ export class DesiredStateEditor {
         return typeof change === "number" ? { ...withFixedNumber(before, Number(after.keep)), ...after } : after;
       });
       changes.assertOnePerNode(service, withinBounds(service, sizing, true));
+      await session.commit(service, changes.resize(service, sizing));
+    });
+  }
+
+  /** See `SupervisorPort.limit`. Without this record, every later deploy would ask for the old number and fail. */
+  limit(service: string, replicas: number): Promise<void> {
+    return this.#serialized(service, async (session) => {
+      const { changes, core } = session;
+      const { id } = changes.require(service).size;
+      // The record ends the node's failure, which the command that asked for too many instances has to see first.
+      await Bun.sleep(SURPLUS_MS);
+      if (changes.current(service)?.size.id !== id) return;
+      const sizing = changes.adjusted(service, (before) => {
+        if (!pinnedShares(before, core).some((one) => one.node === core.self.id && one.replicas > replicas)) return {};
+        const after = changedOn(before, core, core.self.id, { replicas });
+        return { ...after, minReplicas: before.minReplicas && Math.min(before.minReplicas, Number(after.keep)) };
+      });
       await session.commit(service, changes.resize(service, sizing));
     });
   }

@@ -167,6 +167,7 @@ export class FleetWiring {
         this.#monitor.review(name);
       },
       onNewerHere: (name) => this.adopter.preferOwn(name),
+      limit: (name, replicas) => this.editor.limit(name, replicas),
       onFiles: (name) => this.fleet.requestReconcile(name),
       log,
     });

@@ -1,5 +1,5 @@
 import { CellError, nameList, onOption, sum } from "../../base/mod.ts";
-import type { KeepAnswer, KeptRelease, KeptService } from "../../service/agent_api/mod.ts";
+import type { KeepAnswer, KeptHolder, KeptRelease, KeptService } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { fileFindings, lineOf } from "../../service/findings/mod.ts";
 import {
@@ -182,6 +182,11 @@ function assertComplete(kept: KeptService): void {
   const how = failed.length > 0 ? `it fails on ${nodes}` : `it skipped ${nodes}`;
   const there = isOwn(kept) ? ` --on ${nodes}` : "";
   const lines = behind.length === 0 ? problems : behind.map(nodeReasonText);
+  const isShort = (one: KeptHolder): boolean =>
+    one.state === "skipped" && one.release === release && one.up > 0 && one.up < one.wanted;
+  if (kept.isPinned && behind.length > 0 && behind.every(isShort)) {
+    throw new RolloutError([`${name}: release ${release} is up, but lacks instances`, ...lines].join("\n  "));
+  }
   const state = `${name}: ${release === null ? "" : `release ${release}, `}${upText(kept)}`;
   const headline = behind.length === 0 ? state : `${state}, but ${how}`;
   const advice = isOnOneNode(kept) && failed.length > 0

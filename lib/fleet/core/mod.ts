@@ -50,3 +50,4 @@ export { BATCH_RECORDS_MAX, offerOf } from "./record_exchange.ts";
 export { dataText, type FoundFiles } from "./change_refusals.ts";
 export { changedOn, isPinned, isPinnedTo, isStoppedOn, pinnedShares, pinnedTo, started } from "./pinned_placement.ts";
 export { changedSizing, DEFAULT_SIZING } from "./service_record_edits.ts";
+export { SURPLUS_MS } from "./service_reconciler.ts";

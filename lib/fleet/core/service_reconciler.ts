@@ -366,12 +366,15 @@ export class ServiceReconciler {
   }
 
   /** Checks the result of an order that the supervisor has started, and records its success or failure. */
-  #judge({ release, replicas, isRestart }: Order, { plan, local }: StepInput): void {
+  #judge({ release, replicas, isRestart }: Order, { plan, self, local }: StepInput): void {
     if (local?.candidate === release.id) return;
     const isActive = local?.active === release.id;
     const { reason = "it was given up", isOfNode = true } = local?.failure ?? {};
-    if (isActive && local.replicas < replicas) this.#action.fail({ state: "skipped", reason });
-    else if (!isActive || local.failure !== undefined) {
+    if (isActive && local.replicas < replicas) {
+      const isLimited = isPinned(plan.size) && local.failure && local.replicas < (plan.ownShares.get(self.id) ?? 0);
+      if (isLimited && this.#action.retryAtMs === Infinity) this.options.host.limit?.(this.service, local.replicas);
+      this.#action.fail({ state: "skipped", reason });
+    } else if (!isActive || local.failure !== undefined) {
       this.#action.fail({ state: isOfNode ? "skipped" : "failed", reason });
     } else if (local.isUp && local.isSettled) {
       if (isRestart) this.#restarts.finish(plan.size.restarts);

@@ -99,6 +99,8 @@ export interface SupervisorPort {
    * Starts, with its local release, a service whose start the agent had delayed until the cluster's records arrived.
    */
   resume(service: string): void;
+  /** Records that this node can run only `replicas` instances of a pinned service, such as for a port they all need. */
+  limit?(service: string, replicas: number): void;
 }
 
 /** The leases of `exactly-one` services. */

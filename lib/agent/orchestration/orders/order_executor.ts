@@ -60,6 +60,8 @@ export interface OrderExecutorOptions {
   onFiles(service: string): void;
   /** Called when this node has a newer release of its own than the order of a pinned service. */
   onNewerHere(service: string): void;
+  /** See `SupervisorPort.limit`. */
+  limit(service: string, replicas: number): Promise<void>;
   /** Called after the supervisor has reloaded a service's releases. */
   onReloaded(service: string): void;
   log(line: string): void;
@@ -219,6 +221,10 @@ export class OrderExecutor implements SupervisorPort {
 
   resume(service: string): void {
     if (this.options.heldBack.has(service) && !this.options.local.isEnding) this.#reload(service);
+  }
+
+  limit(service: string, replicas: number): void {
+    this.#report(`${service}: its lower number of instances`, this.options.limit(service, replicas), () => {});
   }
 
   #report(what: string, work: Promise<void>, done: (trouble: string | undefined) => void): void {
