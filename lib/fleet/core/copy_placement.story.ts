@@ -122,6 +122,19 @@ test("a service goes back when its code fails on the target of a move", () => {
   runsOn(owner);
 });
 
+test("another copy takes over when the code fails on the target of a move, and the old owner is lost", () => {
+  const { world, owner, second, third, runsOn } = copied();
+  world.isBroken = (_, node) => node === second;
+  hint(second, "ready");
+  owner.move("hello", owner, second);
+  world.until(() => world.starts.length > 0, "the target tries");
+  hint(second, "owner", 1);
+  owner.crash();
+  world.run(MINUTE);
+  hint(third, "ready", 1);
+  runsOn(third);
+});
+
 test.each(["drain", "where"])("after a %s the owner goes on until a node that fits is ready", (how) => {
   const { world, owner, staysOn, copyNodes } = copied();
   if (how === "drain") owner.drain();

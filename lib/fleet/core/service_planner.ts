@@ -101,9 +101,9 @@ function freePlacement(
   );
   const shares = new Map(ownShares);
   // Normally no other node stands in for a failing node that has the service's data. Allow it if the data is replicated
-  // and its former owner can take over again.
+  // and its former owner can take over again. During a move any copy may, because that owner may be lost meanwhile.
   const canGoBack = copies !== undefined &&
-    copies.candidates.filter(({ id }) => reports.get(id)!.status.isHeld).length > 1;
+    (copies.target !== undefined || copies.candidates.filter(({ id }) => reports.get(id)!.status.isHeld).length > 1);
   const unable = [...reports.values()]
     .filter((report) =>
       report.node !== dataNode &&
