@@ -91,7 +91,9 @@ test.skipIf(lacksPythonStage())(
     const { nodes } = stage.cluster;
     const vps = nodes[0]!;
     await untilNodeSpecsKnown(nodes);
-    await Promise.all(nodes.map((node) => node.deploy(`caller-${node.name}`, CALLER)));
+    // Without a token, the gateway refuses a sandboxed caller of a service with placement.
+    for (const node of nodes) node.write("bare/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
+    await Promise.all(nodes.map((node) => node.deploy(`bare/caller-${node.name}`, CALLER)));
     vps.write("cell.toml", "[cell.http]\n");
     await vps.deploy("hello", helloSource("v1"), ["--keep", "every-node"]);
     const client = await generatePython(vps);

@@ -76,7 +76,7 @@ story("a site that answers 503 runs on, and its visitors get its own page", asyn
 story("visitors go to a sibling, on the same node and on another", async () => {
   const visits = async (): Promise<Set<string>> => new Set(await Array.fromAsync({ length: 20 }, () => visit("pair")));
   await deploy(one, "pair", "", "--instances", "2");
-  await deploy(two, "pair");
+  await deploy(two, "pair", "", "--on", "two");
   writeFileSync(pathOf(one, "pair/pair@1"), "503");
   await untilFinding(one, "pair@1 is unavailable");
   expect([...await visits()].filter((answer) => !answer.startsWith("200"))).toEqual([]);
@@ -88,7 +88,7 @@ story("visitors go to a sibling, on the same node and on another", async () => {
   for (const answer of await visits()) expect(answer).toStartWith("503 page of pair@");
   rmSync(pathOf(one, "pair/pair@2"));
   await until(async () => [...await visits()].join() === "200 page of pair@2", "the visitors' return");
-  for (const node of [one, two]) await node.ok(["rm", "pair"]);
+  await one.ok(["rm", "pair"]);
 });
 
 story("a 503 fails a start, and a release on trial", async () => {

@@ -51,7 +51,9 @@ for (const { language, tools, client, file, source, command } of CLIENT_PROGRAMS
 test("without the agent, a service with pids of its own answers only callers that name their service", async () => {
   const sandboxes = await node.ask<InstanceSandbox[]>("sandboxes");
   const hasOwnPids = sandboxes.find(({ instance }) => instance.startsWith("hello@"))!.level === "bubblewrap";
-  await node.deploy("front", FRONT);
+  // A command could not call front in a sandbox either.
+  node.write("bare/cell.toml", '[cell.capsid]\nsandbox = "off"\n');
+  await node.deploy("bare/front", FRONT);
   await node.killAgent();
   expect(await node.call<string>("front", "ask")).toContain("Welcome");
   const { stdout, stderr } = await node.cell(["call", "hello", "greet", "name=Ada"]);
