@@ -1,4 +1,10 @@
-import type { DesiredState, Exemption, FutileFailover, ReservationCause } from "../../fleet/core/mod.ts";
+import type {
+  DesiredState,
+  Exemption,
+  FutileFailover,
+  ReservationCause,
+  ReservationSettings,
+} from "../../fleet/core/mod.ts";
 import type { Copy, Placement } from "./ports.ts";
 
 /**
@@ -40,13 +46,6 @@ export interface Decision {
 export function modeOf(desired: DesiredState | undefined): Mode {
   if (desired?.size.hasCopies === true) return "copied";
   return desired?.code.phase === "rolling" ? "uncopied on trial" : "uncopied";
-}
-
-/** The keys of `[cell.data]` that decide about a reservation. */
-export interface ReservationSettings {
-  readonly copies: number;
-  readonly failover?: "automatic" | "manual" | undefined;
-  readonly stayUp?: boolean | undefined;
 }
 
 /** The facts by which an owner decides about a reservation. */

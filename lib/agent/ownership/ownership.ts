@@ -1,10 +1,10 @@
 import { CellError, leaseMsIn } from "../../base/mod.ts";
-import type { AskedLease, CopyHint, FleetLeases } from "../../fleet/core/mod.ts";
+import type { AskedLease, CopyHint, FleetLeases, ReplicaSurroundings } from "../../fleet/core/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
 import { LoneNode, type PendingJoin } from "./lone_node.ts";
 import type { Copy, OwnershipPorts } from "./ports.ts";
-import { otherCopies, type ReplicaSurroundings, surroundingsOf } from "./replica_surroundings.ts";
+import { otherCopies, surroundingsOf } from "./replica_surroundings.ts";
 
 /**
  * A running command's request that this node own a service's data, which otherwise has no owner while the service is

@@ -1,23 +1,6 @@
-import type { CopyHint, LeaseState, PlacementView, ReservationCause } from "../../fleet/core/mod.ts";
-import { reservationCause, type ReservationSettings } from "./decision.ts";
+import type { CopyHint, PlacementView, ReplicaSurroundings } from "../../fleet/core/mod.ts";
+import { reservationCause } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
-
-/** The part of `ReplicaPorts` through which a replica sees the placement and the lease. */
-export interface ReplicaSurroundings {
-  nodeId(): string;
-  nodeName(id: string): string;
-  wantedNodes(count: number, current: readonly string[]): readonly string[];
-  hasLiveCopy(node: string): boolean;
-  mayRunOn(node: string): boolean;
-  reservationCause(settings: ReservationSettings, isOnlyCopy: boolean): ReservationCause | undefined;
-  successor(): string | undefined;
-  hasLaterOwner(epoch: number): boolean;
-  hasCopyElsewhere(): boolean;
-  leaseState(): LeaseState;
-  fence(): number | undefined;
-  isLeaseIdle(): boolean;
-  onChange(): void;
-}
 
 /** Returns the copies that the other nodes last reported. */
 export function otherCopies(service: string, placement: PlacementView | undefined): CopyHint[] {

@@ -25,7 +25,7 @@
  * write. A snapshot reuses only the chunks of the newest generation. Pruning never deletes those chunks, or any with a
  * later number.
  *
- * A snapshot names the files that it lacks, too. The other notes are objects of their own, which cfcee229 ignores.
+ * A snapshot names the files that it lacks, too. The other notes are objects of their own.
  *
  * **An object is downloaded once.** A snapshot is replayed against its checksum while it is written, and objects are
  * authenticated with their names. So a generation is intact if the storage lists all its objects and has returned each.
@@ -34,10 +34,10 @@
  * **A new owner goes on from a table in the backup** (`resume_points.ts`), like an owner with a follower. It at once
  * appends the difference from the newest table, and then its batches, as a *bridge* (`bridge.ts`). Meanwhile it writes
  * its snapshot: the chunks of the last one, and the difference from that one's table (`snapshot_basis.ts`). Without a
- * table it reads the whole folder. Cell 0.3.0 restores such a snapshot like any other, and takes a bridge for a gap.
+ * table it reads the whole folder.
  *
  * Turned down: appending to the previous owner's segments, which that owner may still be writing; and a bridge without a
- * snapshot after it, since only a generation tells former owners and Cell 0.3.0 that the backup has moved on.
+ * snapshot after it, since only a generation tells former owners that the backup has moved on.
  */
 export { Backup } from "./backup.ts";
 export { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";

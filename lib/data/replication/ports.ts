@@ -1,5 +1,5 @@
 import type { Notifier } from "../../base/mod.ts";
-import type { LeaseState, ReservationCause } from "../../fleet/core/mod.ts";
+import type { ReplicaSurroundings } from "../../fleet/core/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type {
@@ -133,37 +133,15 @@ export interface CopyDisk {
 export type Placement = "chosen" | "elsewhere" | "unused";
 
 /** The dependencies of a `Replica`. */
-export interface ReplicaPorts {
+export interface ReplicaPorts extends ReplicaSurroundings {
   readonly clock: Clock;
   readonly store: RecordStore;
   readonly disk: CopyDisk;
-  /** Empty until the cluster's records are loaded. */
-  nodeId(): string;
-  nodeName(id: string): string;
   peer(node: string): CopyPeer;
   /** Returns the service's `[cell.data]` settings, or undefined while no release on this node has them. */
   settings(): CopySettings | undefined;
-  /** The nodes that should have a copy, this one included. */
-  wantedNodes(count: number, current: readonly string[]): readonly string[];
-  /** Whether a node is alive and reports that its copy is current. */
-  hasLiveCopy(node: string): boolean;
-  /** Whether a node meets the service's conditions, and is not drained. */
-  mayRunOn(node: string): boolean;
-  /** Why to reserve the data, if at all. `isOnlyCopy` means that no follower is in sync, and none is about to be. */
-  reservationCause(settings: CopySettings, isOnlyCopy: boolean): ReservationCause | undefined;
-  /** The node to which a move, a drain or a new condition sends the service, once placement has chosen it. */
-  successor(): string | undefined;
-  /** Whether another node reports that it owns the data in an epoch after `epoch`. */
-  hasLaterOwner(epoch: number): boolean;
-  /** Whether another node, alive or not, has last reported a copy. */
-  hasCopyElsewhere(): boolean;
   /** Whether the disk of the data folder has too little room for further writes. */
   isDiskFull(): boolean;
-  /** Returns the fencing token, or undefined if this node neither holds the lease nor is exempt from it. */
-  fence(): number | undefined;
-  leaseState(): LeaseState;
-  /** Whether this node neither holds the lease nor is releasing it. */
-  isLeaseIdle(): boolean;
   /** Whether a process of the service is running on this node. */
   isRunning(): boolean;
   /**
@@ -171,8 +149,6 @@ export interface ReplicaPorts {
    * write, and must not throw.
    */
   onOwner(capture: Capture, record: OwnerRecord): () => Promise<void>;
-  /** Called when one of the replica's public fields may have changed. */
-  onChange(): void;
   randomId(): string;
   log(line: string): void;
 }

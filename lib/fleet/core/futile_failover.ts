@@ -7,6 +7,13 @@ export type FutileFailover = "two members" | "only public node";
 /** Why data is reserved. "cluster away": it was reserved, and the owner has not reached the other nodes since. */
 export type ReservationCause = "manual" | "only copy" | FutileFailover | "cluster away";
 
+/** The keys of `[cell.data]` that decide about a reservation. */
+export interface ReservationSettings {
+  readonly copies: number;
+  readonly failover?: "automatic" | "manual" | undefined;
+  readonly stayUp?: boolean | undefined;
+}
+
 /**
  * Returns why a failover from the node `ownerId` could help no visitor; undefined if it could. Absent members count, so
  * that an outage does not change the answer.

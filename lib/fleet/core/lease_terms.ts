@@ -1,3 +1,5 @@
+import type { ReservationCause, ReservationSettings } from "./futile_failover.ts";
+
 /** The terms on which a worker runs without a lease, because no other node may take over. */
 export interface Exemption {
   readonly fence: number;
@@ -13,4 +15,32 @@ export interface AskedLease {
   readonly leaseMs: number;
   /** Whether the worker may be restarted now, to replace a lease of another length. */
   readonly mayReplace: boolean;
+}
+
+/** How a copy of a service's data sees the placement and the lease. */
+export interface ReplicaSurroundings {
+  /** Empty until the cluster's records are loaded. */
+  nodeId(): string;
+  nodeName(id: string): string;
+  /** The nodes that should have a copy, this one included. */
+  wantedNodes(count: number, current: readonly string[]): readonly string[];
+  /** Whether a node is alive and reports that its copy is current. */
+  hasLiveCopy(node: string): boolean;
+  /** Whether a node meets the service's conditions, and is not drained. */
+  mayRunOn(node: string): boolean;
+  /** Why to reserve the data, if at all. `isOnlyCopy` means that no follower is in sync, and none is about to be. */
+  reservationCause(settings: ReservationSettings, isOnlyCopy: boolean): ReservationCause | undefined;
+  /** The node to which a move, a drain or a new condition sends the service, once placement has chosen it. */
+  successor(): string | undefined;
+  /** Whether another node reports that it owns the data in an epoch after `epoch`. */
+  hasLaterOwner(epoch: number): boolean;
+  /** Whether another node, alive or not, has last reported a copy. */
+  hasCopyElsewhere(): boolean;
+  /** Returns the fencing token, or undefined if this node neither holds the lease nor is exempt from it. */
+  fence(): number | undefined;
+  leaseState(): LeaseState;
+  /** Whether this node neither holds the lease nor is releasing it. */
+  isLeaseIdle(): boolean;
+  /** Called when one of the replica's public fields may have changed. */
+  onChange(): void;
 }
