@@ -1,5 +1,5 @@
 import { counted, toCellError } from "../../lib/base/mod.ts";
-import { BEHIND_MS_MAX, lackingFilesOf, lackingText } from "../../lib/data/backup/mod.ts";
+import { BEHIND_MS_MAX, lackingText } from "../../lib/data/backup/mod.ts";
 import type { BackupState } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { formatDuration } from "../options/duration.ts";
@@ -7,19 +7,9 @@ import { localTime } from "../options/time.ts";
 
 const NAMED_FILES_MAX = 20;
 
-/**
- * Asks the data's owner about the state of the backup for a time. If the backup is too old to tell, the
- * files that are unprotected now count as lacking.
- */
-export async function askBackupState(agent: AgentClient, service: string, at: Date | undefined): Promise<BackupState> {
-  const [state] = await Array.fromAsync(agent.backupState(service, at)).catch((
-    error: unknown,
-  ) => [ignoreUnreadable(error)]);
-  return {
-    ...state,
-    lacking: state?.lacking ?? lackingFilesOf((await agent.dataStatus(service)).owned?.unprotected ?? []),
-    gap: state?.gap ?? null,
-  };
+/** Asks the data's owner about the state of the backup for a time. */
+export function askBackupState(agent: AgentClient, service: string, at: Date | undefined): Promise<BackupState> {
+  return Array.fromAsync(agent.backupState(service, at)).then(([state]) => state!, ignoreUnreadable);
 }
 
 /** A `catch` handler for a state that is absent or damaged. Reading it fails too, and suggests another time. */

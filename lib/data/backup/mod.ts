@@ -44,7 +44,7 @@ export { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 export { describeState } from "./describe_state.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";
 export { Job } from "./job.ts";
-export { type LackingFiles, lackingFilesOf, lackingText } from "./lacking_files.ts";
+export { type LackingFiles, lackingText } from "./lacking_files.ts";
 export { readBackup } from "./read_backup.ts";
 export { readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";
