@@ -37,6 +37,11 @@ export interface CaptureOptions {
   readonly maySwitchToWal?: (() => boolean) | undefined;
   /** Returns the program's first processes. The capture looks at their open files, and at those of their descendants. */
   readonly pids?: (() => readonly number[]) | undefined;
+  /**
+   * Whether a batch may stop those processes for less than a second. It is for a program that waits for no batch, and so
+   * may write without a pause. Each batch is then of one moment, with the mapped files, or it throws. @default false
+   */
+  readonly mayPause?: boolean;
   /** A folder outside the program's reach, in which the capture leaves its `QuietFiles` for the next agent. */
   readonly metaFolder?: string;
   /** Called within about a second of a change. */

@@ -14,7 +14,7 @@ async function committedDatabase(cleanup: DisposableStack) {
   const path = join(folder, "a.db");
   const db = cleanup.use(new Database(path));
   db.run("PRAGMA journal_mode = WAL; PRAGMA synchronous = OFF; CREATE TABLE rows (value)");
-  const tracked = cleanup.use(new TrackedFolder(new ConfinedFolder(folder), () => [], undefined));
+  const tracked = cleanup.use(new TrackedFolder(new ConfinedFolder(folder), { exclude: () => [] }, undefined));
   const disk = new DiskSync(tracked);
   await runSteps(tracked.catchUp());
   await runSteps(tracked.track("a.db").current());

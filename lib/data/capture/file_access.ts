@@ -3,6 +3,7 @@ import { MIB, SECOND, tolerating } from "../../base/mod.ts";
 import { IN, type ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { usesWal } from "./database_file.ts";
+import type { ProgramPause } from "./program_pause.ts";
 import type { WriteLogs } from "./write_logs.ts";
 
 /** The inotify events after which a name refers to a different file, or to none. */
@@ -25,6 +26,8 @@ export interface FileContext {
   readonly unsettled: ReadonlySet<FileAccess>;
   readonly processes: ProcessFiles;
   readonly writeLogs: WriteLogs;
+  /** Set with `CaptureOptions.mayPause`. */
+  readonly pause: ProgramPause | undefined;
   readonly hasProgramEnded: boolean;
   /** See `Capture.onProgramEnd`. False while the program runs. */
   readonly mayMixStates: boolean;
@@ -32,6 +35,8 @@ export interface FileContext {
   blocks: number;
   /** Whether the user has asked for the switch of busy databases to WAL mode. */
   readonly maySwitchToWal: () => boolean;
+  /** Whether the program can change a file through a mapping. */
+  isMapped(file: FileAccess): boolean;
   /** Delivers the pending inotify events. */
   drain(): void;
   /** Tells the readers and the next poll that a path may have changed. */

@@ -9,6 +9,7 @@ import type { PathListener } from "./folder_context.ts";
 import { hasEntry } from "./initial_entry.ts";
 import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
+import type { ProgramPause } from "./program_pause.ts";
 import { PAUSE, type Steps, TimeSlice } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
@@ -35,6 +36,9 @@ const SKEW_WAIT_MS = 100 * MS;
 export const NEVER_PAUSES =
   "the program overwrites it without a pause; a command or an image can set [cell.data] open_files = true";
 
+const TOO_MUCH_FOR_PAUSE = "faster than a pause of a second can read it. " +
+  "With [cell.data] copies = 1, Cell follows each write of a database server";
+
 /**
  * Reads the changes that one copy of a folder lacks. It reads the changed paths in rounds, until nothing changes during
  * a round. If the program never pauses, one more round reads only the plain files, so that they are no older than the
@@ -46,7 +50,8 @@ export const NEVER_PAUSES =
  *
  * An intercepted program is made to pause instead, and its batch always ends with a round during which nothing has
  * changed. The copy then has every call that has returned. It may also have calls that are still running, but no other
- * call can depend on those. So the copy is a state that killing the program could have left.
+ * call can depend on those. So the copy is a state that killing the program could have left. The same holds for a program
+ * that a `ProgramPause` stops.
  */
 export class FolderReader implements ChangeReader, PathListener {
   lacking: readonly UnprotectedFile[] = [];
@@ -70,6 +75,8 @@ export class FolderReader implements ChangeReader, PathListener {
   readonly #overwritten = new Set<string>();
   /** The databases that the running pass has read at different moments. */
   #skewed: readonly string[] | undefined;
+  /** The `ProgramPause.count` of the pause in which this batch has last marked the mapped files. */
+  #mappedInPause: number | undefined;
   #overflows = -1;
   /** The value of `#overflows` at the end of the last batch. */
   #completedOverflows = -1;
@@ -139,8 +146,12 @@ export class FolderReader implements ChangeReader, PathListener {
   [Symbol.dispose](): void {
     this.#state = "closed";
     this.tracked.listeners.delete(this);
-    this.tracked.writeLogs.release(this);
+    this.#hold.release(this);
     this.#queue[Symbol.dispose]();
+  }
+
+  get #hold(): Pick<ProgramPause, "hold" | "release"> {
+    return this.tracked.pause ?? this.tracked.writeLogs;
   }
 
   *#batch(): Steps {
@@ -177,6 +188,7 @@ export class FolderReader implements ChangeReader, PathListener {
 
   *#readRounds(): Steps {
     const { tracked } = this;
+    if (tracked.pause !== undefined) return yield* this.#keepingHold(this.#readUntilStill());
     if (!tracked.writeLogs.isOn) yield* this.#readUntilPause();
     // The program may have started meanwhile.
     if (tracked.writeLogs.isOn) yield* this.#keepingHold(this.#readUntilStill());
@@ -215,15 +227,14 @@ export class FolderReader implements ChangeReader, PathListener {
 
   /** Renews the hold that `steps` asks for, except while they wait for the program. */
   *#keepingHold(steps: Steps): Steps {
-    const { writeLogs } = this.tracked;
     try {
       for (const step of steps) {
-        if (step === PAUSE) writeLogs.release(this);
-        else if (this.#queue.isProgramHeld) writeLogs.hold(this);
+        if (step === PAUSE) this.#hold.release(this);
+        else if (this.#queue.isProgramHeld) this.#hold.hold(this);
         yield step;
       }
     } finally {
-      writeLogs.release(this);
+      this.#hold.release(this);
       this.#queue.isProgramHeld = false;
     }
   }
@@ -231,26 +242,34 @@ export class FolderReader implements ChangeReader, PathListener {
   *#readUntilStill(): Steps {
     const { tracked } = this;
     const queue = this.#queue;
+    const { pause } = tracked;
+    this.#mappedInPause = undefined;
     for (let round = 0, heldRounds = 0, sinceMs = performance.now();; round++) {
       yield* tracked.catchUp();
       if (this.#overflows !== tracked.overflows) yield* this.#suspectAll();
-      if (heldRounds === FULL_ROUNDS) this.#noteSkew();
-      // A SQLite database is consistent by itself, and its writer may be the worker, which is not held.
-      const isDue = (path: string): boolean => heldRounds < FULL_ROUNDS || !tracked.files.get(path)?.isDatabase;
+      const hasMappedFiles = pause === undefined || (yield* this.#checkMappedFiles(pause));
+      if (pause !== undefined && hasMappedFiles && round > 0 && this.#hasOneWholeChange()) return;
+      if (heldRounds === FULL_ROUNDS && pause === undefined) this.#noteSkew();
+      // A SQLite database is consistent by itself, and its writer may be the worker, which only a pause holds.
+      const isDue = (path: string): boolean =>
+        heldRounds < FULL_ROUNDS || pause !== undefined || !tracked.files.get(path)?.isDatabase;
       this.#round = new Set(this.#changed.values().filter((path) => isDue(path) && this.#changed.delete(path)));
       this.#renamed.clear();
       this.#newNames.clear();
-      if (this.#round.size === 0 && this.#overflows === tracked.overflows) return;
+      if (this.#round.size === 0 && this.#overflows === tracked.overflows) {
+        if (hasMappedFiles) return;
+        // The program is resting from its last pause, or is still to be stopped.
+        queue.isProgramHeld = true;
+        yield pause!.isHeld ? undefined : PAUSE;
+      }
       const passedMs = performance.now() - sinceMs;
       if (!queue.isProgramHeld) {
         queue.isProgramHeld = round >= HOLD_AFTER.rounds || (round > 0 && passedMs < HOLD_AFTER.roundMs);
         sinceMs = performance.now();
       } else if (++heldRounds > HOLD_MAX.rounds && passedMs > HOLD_MAX.ms) {
-        const names = nameList([...this.#round]).toWellFormed();
-        throw new CellError(
-          "UNAVAILABLE",
-          `reading ${tracked.folder.path}: a process changes ${names} without a pause`,
-        );
+        const names = nameList(this.#round.size > 0 ? [...this.#round] : ["a mapped file"]).toWellFormed();
+        const problem = `a process changes ${names} ${pause === undefined ? "without a pause" : TOO_MUCH_FOR_PAUSE}`;
+        throw new CellError("UNAVAILABLE", `reading ${tracked.folder.path}: ${problem}`);
       }
       yield;
       yield* this.#tree.copyRenames([...this.#round]);
@@ -262,6 +281,26 @@ export class FolderReader implements ChangeReader, PathListener {
       }
       for (const folder of new Set(this.#round.values().map(parentOf))) yield void this.#awaitRenamesIn(folder);
     }
+  }
+
+  /** Returns whether the mapped files were read in the running pause. Has them read once the program has stopped. */
+  *#checkMappedFiles(pause: ProgramPause): Steps<boolean> {
+    const { mapped } = this.tracked;
+    mapped.addNew();
+    if (mapped.files.size === 0 || (pause.isHeld && this.#mappedInPause === pause.count)) return true;
+    while (pause.isHeld && !pause.hasStopped()) yield;
+    if (!pause.isHeld) return false;
+    this.#mappedInPause = pause.count;
+    mapped.markAll();
+    return false;
+  }
+
+  /** Whether the last round has read a true state of one file, and no other has changed. That needs no pause. */
+  #hasOneWholeChange(): boolean {
+    const [path, other] = this.#round;
+    return path !== undefined && other === undefined && this.#renamed.size === 0 &&
+      this.#changed.isSubsetOf(this.#round) && this.tracked.files.get(path)?.markedImage === undefined &&
+      this.#overflows === this.tracked.overflows;
   }
 
   /** A round may have seen one name of a rename whose events are still to come. */

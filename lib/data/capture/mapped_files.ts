@@ -68,6 +68,11 @@ export class MappedFiles {
     for (const file of yield* findOutsideMappings(this.tracked)) this.#onUnseenWrite(file);
   }
 
+  /** Has all mapped files read again. Their contents are of one moment if the program stands still meanwhile. */
+  markAll(): void {
+    for (const file of this.files) this.#onUnseenWrite(file);
+  }
+
   /** Keeps `files` current between batches. */
   review(): void {
     const { tracked } = this;

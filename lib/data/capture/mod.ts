@@ -13,6 +13,8 @@
  *   that batch names its file as lacking.
  * - If the program is intercepted, write logs name the blocks to hash again, and the program is made to pause. The
  *   blocks keep their size, so that changes no checksum.
+ * - A program without `[cell.data]` waits for no batch. If it changes several files, or overwrites or maps one, its
+ *   processes are stopped for the batch's last round (`program_pause.ts`).
  * - A database's image follows the commits in its write-ahead log. They are read from the log's frames and not from
  *   `-shm`, so that an inotify event precedes every visible commit. During a transaction with a rollback journal, the
  *   journal has the old pages.

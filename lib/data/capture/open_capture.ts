@@ -42,8 +42,7 @@ export function trackFolder(
 ): TrackedFolder {
   const confined = new ConfinedFolder(folder);
   try {
-    const { log, maySwitchToWal, pids, metaFolder } = options;
-    return new TrackedFolder(confined, () => options.exclude(), divertedTo, log, maySwitchToWal, pids, metaFolder);
+    return new TrackedFolder(confined, options, divertedTo);
   } catch (error) {
     confined[Symbol.dispose]();
     throw error;

@@ -171,7 +171,7 @@ export class PathCopier {
 
   /** Returns the file's image (its block hashes), or undefined if the file cannot be copied now. */
   *#imageOf(file: TrackedFile): Steps<FileImage | undefined> {
-    if (this.tracked.mapped.files.has(file)) return undefined;
+    if (this.tracked.isMapped(file) && this.tracked.pause === undefined) return undefined;
     const image = yield* file.current();
     if (image !== undefined) return image;
     if (file.isReplaced) throw new FileReplaced();

@@ -13,7 +13,7 @@ import { SqlProcess } from "./testing/sql_process.ts";
 import { TrackedFolder } from "./tracked_folder.ts";
 
 const track = ({ path }: CapturedFolder): TrackedFolder =>
-  new TrackedFolder(new ConfinedFolder(path), () => [], undefined, undefined, () => true);
+  new TrackedFolder(new ConfinedFolder(path), { exclude: () => [], maySwitchToWal: () => true }, undefined);
 
 function serialized(): Buffer {
   using database = new Database(":memory:");

@@ -226,7 +226,7 @@ export class TrackedFile extends FileAccess {
         this.#image = undefined;
         if (this.writes !== this.#hashed.writes) yield* this.#onGap(0, gaps++);
         this.#hashed.writes = this.writes;
-      } else if (writeLogs.isOn || this.hasBusyMapping) {
+      } else if (writeLogs.isOn || this.hasBusyMapping || this.context.isMapped(this)) {
         yield* this.#followMarks();
         return true;
       } else {
@@ -245,7 +245,9 @@ export class TrackedFile extends FileAccess {
           continue;
         }
       }
-      if (typeof found === "string" && performance.now() >= endMs) {
+      // A paused program does not close the file, however long the reader waits.
+      const isPaused = found === "plain" && attempts > 0 && this.context.pause?.isHeld === true;
+      if (typeof found === "string" && (isPaused || performance.now() >= endMs)) {
         if (found === "plain" && !this.context.hasProgramEnded) {
           yield* this.#followOverwrites();
           return true;

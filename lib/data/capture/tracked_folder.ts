@@ -10,12 +10,13 @@ import {
   PathFilter,
   SIDE_SUFFIXES,
 } from "../watch/mod.ts";
-import type { UnprotectedFile } from "./capture_interface.ts";
+import type { CaptureOptions, UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, NAME_EVENTS } from "./file_access.ts";
 import type { FolderContext, PathListener } from "./folder_context.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
+import { ProgramPause } from "./program_pause.ts";
 import { QuietFiles } from "./quiet_files.ts";
 import type { Steps } from "./steps.ts";
 import { type StampedContents, TrackedFile } from "./tracked_file.ts";
@@ -37,6 +38,9 @@ export class TrackedFolder implements FolderContext, Disposable {
   readonly processes: ProcessFiles;
   readonly mappable: MappableFiles;
   readonly writeLogs: WriteLogs<TrackedFile>;
+  readonly pause: ProgramPause | undefined;
+  readonly log: (line: string) => void;
+  readonly maySwitchToWal: () => boolean;
   readonly quietFiles: QuietFiles;
   readonly watch: FolderWatch;
   /** See `Capture.incompleteBatches`. */
@@ -66,25 +70,26 @@ export class TrackedFolder implements FolderContext, Disposable {
 
   constructor(
     readonly folder: ConfinedFolder,
-    private readonly exclude: () => readonly string[],
+    private readonly options: Omit<CaptureOptions, "onChange">,
     /** Receives all events in place of this object, while a `PreparedCapture` fills `files`. */
     public divertedTo: ((path: string, mask: number) => void) | undefined,
-    readonly log: (line: string) => void = () => {},
-    readonly maySwitchToWal: () => boolean = () => false,
-    pids?: () => readonly number[],
-    metaFolder?: string,
   ) {
+    const { log = () => {}, maySwitchToWal = () => false, pids, mayPause, metaFolder } = options;
+    this.log = log;
+    this.maySwitchToWal = maySwitchToWal;
+    this.pause = mayPause ? new ProgramPause(pids ?? (() => [])) : undefined;
     this.quietFiles = new QuietFiles(this, metaFolder);
     this.processes = new ProcessFiles(pids ?? (() => []));
     this.mappable = new MappableFiles(folder.path, this.processes, (path) => this.watch.filter.ignores(path, false));
     this.watch = new FolderWatch(
       folder.path,
-      new PathFilter([...exclude()]),
+      new PathFilter([...options.exclude()]),
       (path) => folder.openFolder(path),
       this.#onEvent.bind(this),
       this.mappable,
     );
-    this.writeLogs = new WriteLogs(this, pids !== undefined);
+    // A release with `[cell.data]` may have left its logs behind.
+    this.writeLogs = new WriteLogs(this, pids !== undefined && !mayPause);
     if (divertedTo !== undefined) return;
     for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
   }
@@ -103,7 +108,11 @@ export class TrackedFolder implements FolderContext, Disposable {
 
   /** Returns why a file's changes cannot be copied, if that is so. */
   problemOf(file: TrackedFile): string | undefined {
-    return this.mapped.files.has(file) ? MAPPED : file.problem;
+    return this.isMapped(file) && this.pause === undefined ? MAPPED : file.problem;
+  }
+
+  isMapped(file: FileAccess): boolean {
+    return this.mapped.files.has(file as TrackedFile);
   }
 
   /** Returns the files for which `noteInode` has recorded this inode. */
@@ -134,7 +143,7 @@ export class TrackedFolder implements FolderContext, Disposable {
 
   /** Takes the current patterns of `exclude`, and returns whether they have changed. */
   updateFilter(): boolean {
-    const exclude = this.exclude();
+    const exclude = this.options.exclude();
     if (Bun.deepEquals(exclude, this.watch.filter.exclude)) return false;
     this.watch.filter = new PathFilter([...exclude]);
     return true;

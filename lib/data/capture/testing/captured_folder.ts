@@ -71,6 +71,7 @@ export class CapturedFolder implements Disposable {
   readonly path: string = mkdtempSync(join(this.top, "data-"));
   exclude: string[] = [];
   maySwitchToWal = false;
+  mayPause = false;
   pids: number[] = [process.pid];
   onChange: () => void = () => {};
   #capture: Capture | undefined;
@@ -93,6 +94,7 @@ export class CapturedFolder implements Disposable {
       exclude: () => this.exclude,
       maySwitchToWal: () => this.maySwitchToWal,
       pids: () => this.pids,
+      mayPause: this.mayPause,
       onChange: () => this.onChange(),
     };
   }
