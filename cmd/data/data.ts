@@ -25,11 +25,11 @@ const COPY_COLUMNS = leftColumns(["NODE", "COPY", "LAG", "NOTE"]);
 /** `cell data` */
 export function command(): AnyCommand {
   return createCommand("data", {
-    description: "Show the files of a service with [cell.data], and their copies.",
+    description: "Show the files of a service, their copies and their backup.",
     examples: [["cell data orders", "its files, its owner and each copy"]],
     notes: "See `cell help guide data`.",
   }).helpCommand(false)
-    .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .argument("<service>", "a deployed service", parseDeployedName)
     .option("--json", "print { service, owner, files, copies, warnings, ... }")
     .addCommand(pullCommand())
     .addCommand(pushCommand())
@@ -40,7 +40,7 @@ export function command(): AnyCommand {
 
 async function showData(service: string, isJson: boolean): Promise<void> {
   const survey = await surveyData(service);
-  const owner = survey.nodes.find(({ owned }) => owned !== null);
+  const owner = survey.nodes.find(({ owned }) => owned?.fileCount) ?? survey.nodes.find(({ owned }) => owned !== null);
   const stopped = `${service} is stopped, so a lost copy is not replaced. cell restart ${service} starts it`;
   const warnings = [
     ...owner ? [] : [survey.kept.isStopped ? stopped : noOwnerText(survey.kept, survey.silent)],

@@ -40,7 +40,7 @@ export function pullCommand(): AnyCommand {
     ], ["cell data pull s3://bucket/shop ./here", "without a cluster"]],
     notes: "A backup's place needs CELL_BACKUP_KEY and the S3_ variables in the environment.",
   })
-    .argument("<service>", "a service with [cell.data], or its backup's place", parseSource)
+    .argument("<service>", "a service, or its backup's place", parseSource)
     .argument("<folder>", "a new or empty folder")
     .option("--at <time>", TIME_FORMS)
     .option("--json", "print { service, folder, time, fileCount, bytes }")
@@ -100,10 +100,10 @@ async function pullFromPlace(place: string, folder: string, at: Date | undefined
   return { state, warnings: [...stateWarnings(described), ...unknown] };
 }
 
-/** Opens a service's own backup, or its folder `data/SERVICE` in the cluster's backup with the cluster's key. */
+/** Opens a service's own backup, or a folder below `data/` in the cluster's backup with the cluster's key. */
 async function openPlace(place: string): Promise<Repository> {
   const own = await Repository.open(place, process.env, "command");
-  const [folder] = /(?<=\/)data\/[^/]+$/.exec(place) ?? [];
+  const [folder] = /(?<=\/)data\/[^/]+(?=$|\/nodes\/[^/]+(?:\/hosts\/\w+)?$)/.exec(place) ?? [];
   if (folder === undefined || await own.generations().then(() => true, () => false)) return own;
   const { ClusterKey, secretOfFolder } = await import("../../lib/backup/cluster/place/mod.ts");
   const { writerKeys } = await ClusterKey.derive(process.env[BACKUP_KEY_SECRET]!);

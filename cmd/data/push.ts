@@ -17,7 +17,7 @@ export function pushCommand(): AnyCommand {
       "Replace all data of a service with the files of a folder. A running service restarts, and the files from before are kept.",
     examples: [["cell data push orders ./here", "the first data, or a repair; asks first"]],
   })
-    .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .argument("<service>", "a deployed service", parseDeployedName)
     .argument("<folder>", "it is only read, and its databases may be in use")
     .option("--yes", "do not ask")
     .option("--json", "print { service, node, fileCount, bytes, replaced, ... }")

@@ -22,7 +22,7 @@ export function restoreCommand(): AnyCommand {
       ["cell data restore orders", "the newest state, for a new cluster"],
     ],
   })
-    .argument("<service>", "a service with a backup in [cell.data]", parseDeployedName)
+    .argument("<service>", "a deployed service", parseDeployedName)
     .option("--at <time>", TIME_FORMS)
     .option("--yes", "do not ask, even if the backup lacks files, is behind or is another service's")
     .option("--json", "print { service, node, time, replaced, isAdopted, ... }")
@@ -77,7 +77,7 @@ async function backupProblem(agent: AgentClient, service: string): Promise<strin
     const { node, owned } = await agent.dataStatus(service);
     if (owned === null) throw new CellError("ABORTED", `${node} no longer owns the data of ${service}. Try again`);
     if (owned.backup === null) {
-      throw new CellError("FAILED_PRECONDITION", `the running release of ${service} names no backup in [cell.data]`);
+      throw new CellError("FAILED_PRECONDITION", `${service} has no backup. For all services: cell backup --to PLACE`);
     }
     const { problem, completeAt, lacking } = owned.backup;
     // Lacking files matter only if the state that is restored lacks them.

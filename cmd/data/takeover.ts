@@ -18,6 +18,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { localTime } from "../options/time.ts";
 import { asksForJson } from "../command/json_option.ts";
+import { takeOverHere } from "./takeover_here.ts";
 import { findRestoredFiles, lastReceived, type RestoredFiles, restoredText } from "./restored_files.ts";
 
 /**
@@ -31,14 +32,16 @@ const POLL_MS = 200 * MS;
 export function takeoverCommand(): AnyCommand {
   return createSubcommand("takeover", "make the most recent copy the owner", {
     description: "Make the most recent reachable copy the owner of the data. " +
-      "Use it when automatic failover is impossible, or too few copies are left for writes. It needs no store.",
+      "Use it when automatic failover is impossible, or too few copies are left for writes. It needs no store. " +
+      "A service without [cell.data] comes to this node from its lost ones.",
     examples: [["cell data takeover orders", "says what may be lost, and asks"]],
   })
-    .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .argument("<service>", "a deployed service", parseDeployedName)
     .option("--from <node>", "take the copy of this node")
     .option("--yes", "do not ask")
     .option("--json", "print { service, owner }")
     .action(async (service, { from, yes }) => {
+      if (await takeOverHere(service, from, yes)) return;
       const survey = await chosenFirst(service, from);
       await confirm(consequencesOf(service, survey, await lastReceived(service, survey.nodes[0]!)), yes);
       // Survey again: the copies may have changed while the user was deciding.

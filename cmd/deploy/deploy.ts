@@ -62,7 +62,8 @@ export function command(program: Program): AnyCommand {
       if (isAppFolder(path)) {
         const advice = given.instances === 0 && (await import("./app/advised_commands.ts")).restoreAdvice(path);
         assertAppOptions(deploy, APP_OPTIONS, advice ? `${APP_ADVICE}.\n${advice}` : APP_ADVICE);
-        return await (await import("./app/deploy_app.ts")).deployApp(program, path, given);
+        await (await import("./app/deploy_app.ts")).deployApp(program, path, given);
+        return await askAboutBackup(given);
       }
       if (orElse(() => statSync(path).isDirectory(), false)) assertNoPlainServices(path);
       const stray = (["prune", "breaking"] as const).find((option) => given[option]);
@@ -81,7 +82,14 @@ export function command(program: Program): AnyCommand {
         throw new UsageError(`--env-file: with --remote, give the variables of ${path} by --env`);
       }
       await (await import("./deploy_service.ts")).deployService(program, release, options);
+      await askAboutBackup(options);
     });
+}
+
+/** At a terminal, lets the user say whether the cluster's backup is to have a new host folder. */
+async function askAboutBackup({ dryRun, yes }: DeployFlags): Promise<void> {
+  if (dryRun || yes || !process.stdin.isTTY) return;
+  await (await import("../restore/backup_choices.ts")).askAfterDeploy();
 }
 
 function parseReplicas(text: string): number {

@@ -38,8 +38,7 @@ export async function connectToServiceNode(service: string, on: string | undefin
 
 async function isCopied(agent: AgentClient, service: string): Promise<boolean> {
   try {
-    await agent.dataStatus(service);
-    return true;
+    return !(await agent.dataStatus(service)).isUncopied;
   } catch (error) {
     const { code } = toCellError(error);
     if (code === "NOT_FOUND") return false;

@@ -6,6 +6,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { remoteSession } from "../remote/current_session.ts";
 import { fetchBackup } from "../remote/backup_transfer.ts";
+import { collect } from "../options/repeatable.ts";
 import { ENV_FILE } from "../restore/place_options.ts";
 
 /** `cell backup` */
@@ -25,15 +26,20 @@ export function command(): AnyCommand {
       new Option("--to <place>", "s3://BUCKET/PREFIX, a folder on the node, or off").conflicts(["keys", "data"]),
     )
     .option("--env-file <file>", ENV_FILE)
+    .option("--include <folder>", "also back up this host folder of a service", collect)
+    .option("--exclude <folder>", "let the backup lack it, or another node's own service", collect)
     .option("--keys", "include the node's keys, and its authority key")
     .option("--no-data", "without the folders of services, and without events")
     .option("--json", "print { file, bytes, services, warnings }")
-    .action(async (file, { json, to, envFile, ...options }, command) => {
-      if (to !== undefined && file === undefined) {
-        return await (await import("./backup_to_place.ts")).backUpToPlace(to, { envFile, json });
+    .action(async (file, { json, to, envFile, include, exclude, ...options }, command) => {
+      const isOfCluster = (to ?? include ?? exclude) !== undefined;
+      if (isOfCluster && file === undefined) {
+        const { backUpToPlace, changeChoices } = await import("./backup_to_place.ts");
+        const settings = { envFile, json, include, exclude };
+        return await (to === undefined ? changeChoices(settings) : backUpToPlace(to, settings));
       }
       if (file === undefined) return command.error("error: missing required argument 'file'");
-      if (to !== undefined || envFile !== undefined) throw new UsageError("give either FILE, or --to with --env-file");
+      if (isOfCluster || envFile !== undefined) throw new UsageError("give either FILE, or --to with --env-file");
       const remote = remoteSession()?.client;
       const written = await (remote ? fetchBackup(remote, file, options) : writeBackup(file, options));
       for (const warning of written.warnings) say(`warn: ${warning}`);

@@ -5,6 +5,7 @@ import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { askBackup, backupLines, type BackupReport } from "../observe/cluster_backup_lines.ts";
+import { askAboutHostFolders, type Choices, recordChoices } from "../restore/backup_choices.ts";
 import { parsePlace, takePlaceSecrets } from "../restore/place_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -15,13 +16,13 @@ const POLL_MS = 250 * MS;
 const KEY_BYTES = 20;
 
 /** The options of `cell backup --to`. */
-export interface BackupToOptions {
+export interface BackupToOptions extends Choices {
   readonly envFile?: string | undefined;
   readonly json?: true | undefined;
 }
 
 /** `cell backup --to PLACE` */
-export async function backUpToPlace(word: string, { envFile, json }: BackupToOptions): Promise<void> {
+export async function backUpToPlace(word: string, { envFile, json, ...choices }: BackupToOptions): Promise<void> {
   if (word === "off") return await stopBackup(json);
   const place = parsePlace(word);
   const { variables, key: givenKey } = takePlaceSecrets(place, envFile);
@@ -45,11 +46,24 @@ export async function backUpToPlace(word: string, { envFile, json }: BackupToOpt
   if (before !== null && before.place !== place) {
     say(`The backup in ${before.place} stays as it is, under its own key.`);
   }
+  await recordChoices(agent, choices);
+  await askAboutHostFolders(agent);
   const report = await pollWithin(FIRST_UPLOAD_MS_MAX, () => progressOf(agent), isSettled, { intervalMs: POLL_MS });
   for (const line of backupLines(report)) say(line);
   if (report.written?.problem) process.exitCode = EXIT.failed;
   else if (!isSettled(report)) say("The upload goes on. cell status shows when it is complete.");
   if (json) await printJson({ ...report, key: newKey ?? null });
+}
+
+/** `cell backup --include FOLDER`, and `--exclude` */
+export async function changeChoices({ json, ...choices }: BackupToOptions): Promise<void> {
+  await using agent = await connectToAgent();
+  await recordChoices(agent, choices);
+  const report = await askBackup(agent);
+  for (const line of report ? backupLines(report) : ["the cluster has no backup yet: cell backup --to PLACE"]) {
+    say(line);
+  }
+  if (json) await printJson(report);
 }
 
 async function stopBackup(json: true | undefined): Promise<void> {

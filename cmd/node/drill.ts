@@ -6,14 +6,21 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { TemporaryFolder } from "../../lib/backup/home/mod.ts";
-import { hostFoldersOf, restoreCluster, type RestoreRequest, resultIn } from "../../lib/backup/cluster/restore/mod.ts";
-import { CellError, nameList } from "../../lib/base/mod.ts";
+import {
+  drillFolderOf,
+  readRestoreRecord,
+  restoreCluster,
+  type RestoreRequest,
+  resultIn,
+} from "../../lib/backup/cluster/restore/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
 import { packagesDirectory } from "../../lib/host/home/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
-import { packageManifest } from "../../lib/package/mod.ts";
+import { packageManifest, usedHostFoldersOf } from "../../lib/package/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
-import { planLines, type ServiceOutcome } from "../restore/restore_text.ts";
-import { reportOf, type RestoreReport } from "../restore/run_restore.ts";
+import { EXIT } from "../command/exit_code.ts";
+import { commandsIfLost, planLines, type ServiceOutcome } from "../restore/restore_text.ts";
+import { reportLosses, reportOf, type RestoreReport } from "../restore/run_restore.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
 
@@ -44,9 +51,21 @@ export async function runDrill(request: RestoreRequest): Promise<RestoreReport> 
   const report = reportOf(plan, outcomes, []);
   const up = outcomes.filter(({ state }) => state === "up").length;
   say(`drill: ${up} of ${outcomes.length} services came up healthy. The place was only read`);
-  const waiting = outcomes.filter(({ state }) => state === "waits").map(({ name }) => name);
-  if (waiting.length > 0) say(`not rehearsed, for want of the other members: ${nameList(waiting)}`);
+  reportLosses(plan);
+  for (const what of plan.uncovered) say(escapeControls(`error: the backup lacks ${what}`));
+  if (plan.uncovered.length > 0) process.exitCode = EXIT.failed;
   return report;
+}
+
+/** Within the drill, runs the commands that a restore prints for lost members. Only the services' outcomes count. */
+export async function rehearseSteps(): Promise<void> {
+  const { plan } = readRestoreRecord()!;
+  if (plan.members.length === 0) return;
+  // The agent takes `[cell.data]` over by itself in a drill.
+  for (const words of commandsIfLost(plan, plan.services.filter(({ hasData }) => !hasData))) {
+    const command = [...selfCommand(), ...words, ...words[0] === "data" ? ["--yes"] : []];
+    await Bun.spawn(command, { stdio: ["ignore", "ignore", "ignore"] }).exited;
+  }
 }
 
 /** For root, an outer bubblewrap makes the mounts, whose sources the other user may be unable to reach. */
@@ -64,13 +83,17 @@ function mountOptions(home: string): string[] {
   const binaries = selfCommand().map((path, index) => index === 0 ? path : dirname(path));
   const readable = [...SYSTEM_FOLDERS, ...[...programs, ...binaries].filter((path) => !isSystem(path))];
   const folders = hostFolders();
+  // An empty folder stands in for a host folder that the backup lacks, so that its service can start.
+  const standIn = (path: string): string[] =>
+    existsSync(drillFolderOf(home, path))
+      ? ["--dir", dirname(path), "--bind", drillFolderOf(home, path), path]
+      : emptyFolder(path);
   return [
     ...["--dev", "/dev", "--dir", "/run"],
     ...["/tmp", "/dev/shm", "/var/tmp"].flatMap(emptyFolder),
-    // An empty folder stands in for each host folder, so that its service can start.
-    ...folders.filter((path) => !isSystem(path)).flatMap(emptyFolder),
+    ...folders.filter((path) => !isSystem(path)).flatMap(standIn),
     ...readable.flatMap((path) => ["--dir", dirname(path), "--ro-bind-try", path, path]),
-    ...folders.filter((path) => isSystem(path) && existsSync(`${path}/`)).flatMap(emptyFolder),
+    ...folders.filter((path) => isSystem(path) && existsSync(`${path}/`)).flatMap(standIn),
     ...["--bind", home, INNER_HOME, "--chdir", "/"],
   ];
 }
@@ -79,10 +102,10 @@ function emptyFolder(path: string): string[] {
   return ["--dir", dirname(path), "--perms", "1777", "--tmpfs", path];
 }
 
-/** The folders of the machine that the restored packages write. */
+/** The folders of the machine that the restored packages use. */
 function hostFolders(): string[] {
   const manifests = readdirSync(packagesDirectory()).filter((name) => !name.startsWith(".")).map(packageManifest);
-  return [...new Set(manifests.flatMap(hostFoldersOf))];
+  return [...new Set(manifests.flatMap(usedHostFoldersOf))];
 }
 
 function usableBubblewrap(): string {

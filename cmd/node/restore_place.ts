@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { forgetDownloads, planRestore, restoreCluster } from "../../lib/backup/cluster/restore/mod.ts";
+import { downloadRestore, forgetDownloads, planRestore, restoreCluster } from "../../lib/backup/cluster/restore/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { runningAgent } from "../../lib/service/agent_client/mod.ts";
@@ -26,6 +26,7 @@ export interface RestorePlaceOptions {
 
 const THIS_HOME: RestoreHost = {
   plan: planRestore,
+  download: downloadRestore,
   decline: forgetDownloads,
   async replaceHome(request) {
     if (await runningAgent() !== undefined) await stopNode();

@@ -1,5 +1,10 @@
 import { rmSync } from "node:fs";
-import { readRestoreRecord, type RestorePlan, restoreRecordFile } from "../../lib/backup/cluster/restore/mod.ts";
+import {
+  lacksData,
+  type PlannedService,
+  readRestoreRecord,
+  restoreRecordFile,
+} from "../../lib/backup/cluster/restore/mod.ts";
 import { usedServicesOf } from "../../lib/agent/supervisor/mod.ts";
 import { CellError, holdsWithin, MINUTE, MS, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { findService } from "../../lib/deploy/rollout/mod.ts";
@@ -18,11 +23,13 @@ const POLL_MS = 500 * MS;
 
 /** Waits for the services of the home's unfinished restore, and then deletes its record. The agent must run. */
 export async function awaitRestoredServices(): Promise<ServiceOutcome[]> {
-  const plan = readRestoreRecord()?.plan;
+  const { plan, isDrill = false } = readRestoreRecord() ?? {};
   if (plan === undefined) throw new CellError("FAILED_PRECONDITION", "no restore is under way in this home");
   await using agent = await connectToAgent();
+  // A drill has gone on without the other members.
+  const isAlone = isDrill || plan.members.length === 0;
   const outcomes = await Promise.all(
-    plan.services.filter(({ isRemoved }) => !isRemoved).map(({ name }) => awaitService(agent, plan, name)),
+    plan.services.filter(({ isRemoved }) => !isRemoved).map((service) => awaitService(agent, service, isAlone)),
   );
   const isTakenOver = (): boolean => readRestoreRecord()?.takeovers.length === 0;
   if (await holdsWithin(FAILING_MS_MAX, isTakenOver, { intervalMs: POLL_MS })) rmSync(restoreRecordFile());
@@ -34,14 +41,13 @@ export async function awaitRestoredServices(): Promise<ServiceOutcome[]> {
   return withWaitingUsers(outcomes, usedBy);
 }
 
-async function awaitService(agent: AgentClient, plan: RestorePlan, name: string): Promise<ServiceOutcome> {
-  const { dataAtMs, warning } = plan.services.find((service) => service.name === name)!;
-  const isAlone = plan.members.length === 0;
-  if (isAlone && dataAtMs === null && warning !== null) return { name, state: "down", reason: warning };
+async function awaitService(agent: AgentClient, service: PlannedService, isAlone: boolean): Promise<ServiceOutcome> {
+  const { name } = service;
+  if (isAlone && lacksData(service)) return { name, state: "down", reason: "it waits for its data" };
   const startMs = performance.now();
   let failingSinceMs: number | undefined;
   const look = async (): Promise<ServiceOutcome> => {
-    const here = (await agent.status()).services.find((service) => service.name === name);
+    const here = (await agent.status()).services.find((one) => one.name === name);
     if ((await findService(agent, name))?.isStopped) return { name, state: "stopped", reason: null };
     const reason = await upCondition(name).obstacle().catch((error: unknown) => toCellError(error).message);
     if (reason === undefined) return { name, state: "up", reason: null };

@@ -14,7 +14,6 @@ import { type ItemColumn, itemTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { isListed } from "../options/service_name.ts";
 import { askBackup, backupLines } from "./cluster_backup_lines.ts";
-import { reportGaps } from "../command/incomplete_answer.ts";
 import { type ShownNodeStatus, shownNodeStatus, type ShownStatus } from "../../lib/service/inspect/mod.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 
@@ -71,7 +70,7 @@ async function showFleet(agent: AgentClient, json: true | undefined): Promise<vo
 /** Prints lines, or an object as JSON, followed by the public ports of this stage and the cluster's backup. */
 async function printStatus(agent: AgentClient, shown: object | string[]): Promise<void> {
   const ports = (await agent.publicPorts()).filter(({ service }) => isListed(service));
-  const backup = await askBackup(agent, reportGaps);
+  const backup = await askBackup(agent);
   await (Array.isArray(shown)
     ? printLines([...shown, ...portLines(ports), ...backup ? ["", ...backupLines(backup)] : []])
     : printJson({ ...shown, ...ports.length > 0 && { ports }, ...backup && { backup } }));

@@ -1,4 +1,10 @@
-import type { PlannedService, RestorePlan } from "../../lib/backup/cluster/restore/mod.ts";
+import {
+  isMissing,
+  lacksData,
+  type PlannedFolder,
+  type PlannedService,
+  type RestorePlan,
+} from "../../lib/backup/cluster/restore/mod.ts";
 import { nameList } from "../../lib/base/mod.ts";
 import { shellText } from "../../lib/schema/json/mod.ts";
 import { localTime } from "../options/time.ts";
@@ -17,7 +23,14 @@ export function planLines({ place, node, timeMs, services, uncovered }: RestoreP
   const width = Math.max(0, ...services.map(({ name }) => name.length));
   return [
     `${place} has the node ${node}. Its settings, code and secrets are of ${localTime(new Date(timeMs))}.`,
-    ...services.map((service) => `  ${service.name.padEnd(width)}  ${dataText(service)}`),
+    ...services.flatMap((service) => [
+      `  ${service.name.padEnd(width)}  ${dataText(service)}${service.place === null ? "" : `, from ${service.place}`}`,
+      ...(service.hostFolders ?? []).map((folder) =>
+        `  ${"".padEnd(width)}  ${folder.path}: ${
+          folder.isPresent ? "it has files here, and stays as it is" : dataText(folder)
+        }`
+      ),
+    ]),
     ...uncovered.map((what) => `The backup lacks ${what}.`),
   ];
 }
@@ -30,25 +43,35 @@ export function consequenceLines({ node, members }: RestorePlan, replaced: reado
       : [`It replaces ${nameList(replaced)} here. All present files move to replaced-TIME/ in the home.`],
     `This machine becomes ${node}, and takes the backup over. The old machine must stay off.`,
     ...members.length === 0 ? [] : [
-      `Only ${node} is restored. Data and exactly-one services wait for ${
+      `Only ${node} is restored. Replicated data and the services of other nodes wait for ${
         nameList(members)
       }, which may have newer writes.`,
     ],
   ];
 }
 
+/** The arguments of the commands with which the restored node goes on without the other members, in their order. */
+export function commandsIfLost(
+  { members, storeSnapshot, hasStore }: RestorePlan,
+  waiting: readonly PlannedService[],
+): string[][] {
+  return [
+    // A removal first would let the cluster start a service with its own choice of nodes.
+    ...waiting.filter((service) => !lacksData(service)).map(({ name }) => ["data", "takeover", name]),
+    ...members.map((member) => ["members", "remove", member]),
+    ...hasStore ? [["consensus", "recover", ...storeSnapshot === null ? [] : [storeSnapshot]]] : [],
+  ];
+}
+
 /** Lists the steps that are left to the user. */
-export function stepsLeft(
-  { node, members, hosts, services, storeSnapshot }: RestorePlan,
-  outcomes: readonly ServiceOutcome[],
-): string[] {
+export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]): string[] {
+  const { place, node, members, hosts, services, storeSnapshot, writeProblem } = plan;
   const waiting = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "waits"));
-  const lacking = services.filter(({ hasData, dataAtMs }) => hasData && dataAtMs === null && members.length === 0);
-  const recover = storeSnapshot === null
-    ? "cell consensus recover"
-    : `cell consensus recover ${shellText(storeSnapshot)}`;
-  const hasLostSteps = waiting.length > 0 || (storeSnapshot !== null && members.length > 0);
-  const ifLost = [recover, ...waiting.flatMap(takeoverCommands)];
+  // The data of a stopped service has to come to this node too.
+  const stopped = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "stopped"));
+  const ifLost = commandsIfLost(plan, members.length === 0 ? [] : [...waiting, ...stopped]).map((words) =>
+    commandText(...words)
+  ).join("; ");
   return [
     ...hosts.length === 0 ? [] : [
       `If the machine's address has changed, point the DNS records of ${
@@ -57,18 +80,33 @@ export function stepsLeft(
     ],
     ...members.length === 0 ? [] : [
       `If ${node} has a new address, tell a member behind NAT: cell setup THIS_HOST --join MEMBER_HOST`,
+      ...waiting.filter((service) => service.hasData && !lacksData(service)).map(({ name }) =>
+        `If ${name} still waits while all members run, give it the most recent copy: cell data takeover ${name}`
+      ),
+      `Only if ${nameList(members)} will never return: ${ifLost}`,
     ],
-    ...waiting.filter(({ hasData }) => hasData).map(({ name }) =>
-      `If ${name} still waits while all members run, give it the most recent copy: cell data takeover ${name}`
-    ),
-    ...hasLostSteps ? [`Only if ${nameList(members)} will never return: ${ifLost.join("; ")}`] : [],
-    ...storeSnapshot !== null && members.length === 0 ? [`To bring the store's keys back: ${recover}`] : [],
-    ...lacking.map(({ name }) => `${name} has no data. To start it empty: cell data takeover ${name}`),
-    ...services.filter(({ isRemoved }) => isRemoved).map(({ name }) =>
-      `${name} was removed, and its files are back. If you deploy it again, run: cell data takeover ${name}`
-    ),
+    ...storeSnapshot !== null && members.length === 0 ? [`To bring the store's keys back: ${ifLost}`] : [],
+    ...services.flatMap(dataSteps),
+    ...writeProblem === undefined ? [] : [
+      `Nothing is backed up, because the place cannot be written (${writeProblem}). Make it writable, and run with its ` +
+      `key as CELL_BACKUP_KEY: ${commandText("backup", "--to", place)}`,
+    ],
     "Add your CI's ssh key to this machine again, if it deploys.",
   ];
+}
+
+/** One line for each folder whose newest state is damaged, and that has an intact earlier one. */
+export function earlierStateLines({ services }: RestorePlan): string[] {
+  return services.flatMap(namedFolders).filter(({ isDamaged, dataAtMs }) => isDamaged && dataAtMs !== null)
+    .map(({ what, dataAtMs }) =>
+      `The backup of ${what} is damaged. Its newest intact state is of ${localTime(new Date(dataAtMs!))}.`
+    );
+}
+
+/** One line for each folder that is missing, incomplete or older than the backup. */
+export function lossLines({ services }: RestorePlan): string[] {
+  return services.flatMap(namedFolders).filter(({ warning }) => warning !== null)
+    .map((folder) => `${folder.what}: ${dataText(folder)}`);
 }
 
 /** One line for each service. */
@@ -77,16 +115,43 @@ export function outcomeLines(outcomes: readonly ServiceOutcome[]): string[] {
   return outcomes.map(({ name, state, reason }) => `${name} ${verbs[state]}${reason === null ? "" : `: ${reason}`}`);
 }
 
-function dataText({ dataAtMs, isDownloaded, place, warning }: PlannedService): string {
+function dataText({ dataAtMs, warning }: PlannedFolder): string {
   if (dataAtMs === null) return warning ?? "no data";
-  const source = place === null ? "" : `, from ${place}`;
-  const left = isDownloaded ? "" : "; it stays in the backup, since this node had no copy";
-  return `data of ${localTime(new Date(dataAtMs))}${source}${left}${warning === null ? "" : `; ${warning}`}`;
+  return `data of ${localTime(new Date(dataAtMs))}${warning === null ? "" : `; ${warning}`}`;
 }
 
-/** The commands that start a service's data without the other members. A restore also resumes its own backup. */
-function takeoverCommands({ name, hasData, dataAtMs, isDownloaded, place }: PlannedService): string[] {
-  if (!hasData) return [];
-  const at = dataAtMs === null ? "" : ` --at ${new Date(dataAtMs).toISOString()}`;
-  return [`cell data takeover ${name}`, ...isDownloaded && place === null ? [] : [`cell data restore ${name}${at}`]];
+/** The folders of a service, apart from the host folders that stay. */
+function namedFolders(service: PlannedService): (PlannedFolder & { what: string })[] {
+  const { name, hostFolders = [], otherFolders = [] } = service;
+  return [
+    { ...service, what: name },
+    ...hostFolders.filter(({ isPresent }) => !isPresent).map((folder) => ({
+      ...folder,
+      what: `${folder.path} of ${name}`,
+    })),
+    ...otherFolders.map((folder) => ({ ...folder, what: `${name} on ${folder.node}` })),
+  ];
+}
+
+function dataSteps(service: PlannedService): string[] {
+  const { name, hasData, isRemoved, hostFolders = [], otherFolders = [] } = service;
+  const takeover = `cell data takeover ${name}`;
+  return [
+    ...hostFolders.filter((folder) => isMissing(folder) && !folder.isPresent).map(({ source, path }) =>
+      `To fill ${path}, with the key as CELL_BACKUP_KEY: ${commandText("data", "pull", source, path)}`
+    ),
+    ...lacksData(service) ? [`${name} waits for its data. To start it with the files that it has: ${takeover}`] : [],
+    ...otherFolders.filter((folder) => !isMissing(folder)).map(({ node, source }) =>
+      `${name} had other files on ${node}. To get them, with the key as CELL_BACKUP_KEY: ${
+        commandText("data", "pull", source, "NEW_FOLDER")
+      }`
+    ),
+    ...isRemoved
+      ? [`${name} was removed, and its files are back.${hasData ? ` If you deploy it again, run: ${takeover}` : ""}`]
+      : [],
+  ];
+}
+
+function commandText(...words: string[]): string {
+  return ["cell", ...words.map((word) => shellText(word))].join(" ");
 }

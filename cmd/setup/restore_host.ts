@@ -13,6 +13,7 @@ export function systemRestoreHost(shell: HostShell): RestoreHost {
   };
   return {
     plan: (request) => step("plan", "", request),
+    download: (request) => step<RestorePlan>("download", "", request),
     decline: () => step("decline", ""),
     replaceHome: (request) => step<RestorePlan>("replace", `systemctl stop ${UNIT} </dev/null`, request),
     start: () => step("await", `(systemctl start ${UNIT}${AWAIT_AGENT}) </dev/null`),

@@ -9,8 +9,13 @@ export async function confirm(consequences: string, isConfirmed: boolean | undef
   say(consequences);
   if (isConfirmed) return;
   if (!process.stdin.isTTY) throw new UsageError("nothing was changed. To go on without a terminal, add --yes");
-  say("Go on? [y/N]");
-  if (!/^y(?:es)?$/i.test((await typedLine()).trim())) throw new CellError("CANCELLED", "nothing was changed");
+  if (!await isAnsweredYes("Go on?")) throw new CellError("CANCELLED", "nothing was changed");
+}
+
+/** Asks a question at the terminal. */
+export async function isAnsweredYes(question: string): Promise<boolean> {
+  say(`${question} [y/N]`);
+  return /^y(?:es)?$/i.test((await typedLine()).trim());
 }
 
 /** Reads a line at the terminal. It uses `process.stdin`, because `console` cannot read once another prompt has used that. */

@@ -460,6 +460,17 @@ export class DesiredStateEditor {
     });
   }
 
+  /** Runs a service without `[cell.data]` on this node, in place of its lost nodes. Throws like `takenOverSizing`. */
+  takeOver(service: string): Promise<void> {
+    return this.#serialized(service, async (session) => {
+      const { changes } = session;
+      const { releases: [release], size } = changes.require(service);
+      // Without its code and secrets here, the service would leave the only nodes that can run it.
+      if (release !== undefined) await this.options.artifacts.obtain({ ...release, service, where: size.where });
+      await session.commit(service, changes.takeOver(service));
+    });
+  }
+
   /** Turns autoscaling back on, with the given bounds and rules. */
   free(service: string, change: ScalingChange, check: RuleCheck): Promise<void> {
     return this.resize(service, (before) => {

@@ -35,11 +35,12 @@ async function owner(epoch: number): Promise<OwnedBackup> {
     ended: new AbortController().signal,
     settings: () => ({ ...defaultDataSettings(), backup: join(root, "place") }),
     mayPrune: () => true,
-    replaceFiles: () => Promise.resolve(),
+    metaFolder: join(root, "meta"),
+    clusterPlace: () => undefined,
   };
   const variables = () => ({ [BACKUP_KEY_SECRET]: "the key of these tests" });
   const secrets = { current: () => Promise.resolve(new Map()), unreadable: [] };
-  const backup = new OwnedBackup(owned, join(root, "meta"), variables, secrets, () => {});
+  const backup = new OwnedBackup(owned, variables, secrets, () => {});
   opened.defer(() => backup.end().then(() => backup.lastUpload));
   await backup.flushed();
   return backup;

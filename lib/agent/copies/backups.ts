@@ -14,10 +14,10 @@ import {
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
 import { BackupLagFile, storedLagSinceMs } from "./backup_lag_file.ts";
-import type { OwnedData } from "./owned_data.ts";
+import type { BackedUpFolder } from "./owned_data.ts";
 
 /** A backup that is this far behind counts as down. */
-const DOWN_MS = 5 * MINUTE;
+export const DOWN_MS: number = MINUTE;
 /** How long a status waits for a check of the backup's place. */
 const CHECK_MS_MAX = SECOND;
 /**
@@ -65,19 +65,17 @@ export class OwnedBackup {
   readonly #ending = new AbortController();
 
   constructor(
-    private readonly owned: OwnedData,
-    private readonly metaFolder: string,
+    private readonly owned: BackedUpFolder,
     private readonly variables: () => Variables,
     private readonly secrets: SecretsSource,
     private readonly log: (line: string) => void,
-    private readonly clusterPlace: () => BackupPlace | undefined = () => undefined,
   ) {
     repeatAligned(SECOND, this.#ending.signal, () => void this.#tick());
   }
 
   /** The state of the backup; null if neither the service nor the cluster has one. */
   get status(): BackupStatus | null {
-    const place = this.owned.settings().backup ?? this.clusterPlace()?.place;
+    const place = this.owned.settings().backup ?? this.owned.clusterPlace()?.place;
     if (place === undefined) return null;
     const { completeAtMs, storedAtMs, lacking, verifiedAtMs, problem = this.#error } = this.#backup ?? {};
     const keyId = this.#backup?.repository.newestKeyId;
@@ -85,7 +83,7 @@ export class OwnedBackup {
     const lag = storedAtMs === undefined
       ? "is behind: a snapshot is being written"
       : `is ${Math.round(behindMs / SECOND)} s behind`;
-    const failure = problem ?? (behindMs > BEHIND_MS_MAX ? lag : this.#secretsProblem());
+    const failure = problem ?? (behindMs > this.#behindMsMax ? lag : this.#secretsProblem());
     // For a service's own backup, `#error` means that the key or the credentials are missing.
     const isDown = behindMs >= DOWN_MS || (this.#backup?.hasLostPlace ?? (this.#isOwn && this.#error !== undefined));
     return {
@@ -109,7 +107,7 @@ export class OwnedBackup {
   async flushed(): Promise<Repository> {
     const backup = await this.#current();
     if (backup === undefined) {
-      throw new CellError("FAILED_PRECONDITION", "its running release names no backup in [cell.data]");
+      throw new CellError("FAILED_PRECONDITION", "it has no backup. For all services: cell backup --to PLACE");
     }
     await answerWithin(backup.flush(), FLUSH_MS_MAX);
     this.#noteLag();
@@ -134,7 +132,7 @@ export class OwnedBackup {
     );
   }
 
-  /** Uploads the last writes and stops the backup. Await it before the `OwnedData` ends. */
+  /** Uploads the last writes and stops the backup. Await it before the capture ends. */
   async end(): Promise<void> {
     this.#ending.abort();
     // After a failure, the backup has no record of this end, and a restore names the gap.
@@ -143,6 +141,10 @@ export class OwnedBackup {
       () => this.#close(),
     );
     await answerWithin(this.lastUpload, END_MS_MAX);
+  }
+
+  get #behindMsMax(): number {
+    return this.owned.pace?.behindMsMax ?? BEHIND_MS_MAX;
   }
 
   get #isOwn(): boolean {
@@ -160,7 +162,7 @@ export class OwnedBackup {
     const lag = this.#opened?.lag;
     const storedAtMs = this.#backup?.storedAtMs;
     if (storedAtMs === undefined) lag?.note(lag.firstSinceMs);
-    else lag?.note(Date.now() - storedAtMs > BEHIND_MS_MAX || this.#backup!.hasLostPlace ? storedAtMs : undefined);
+    else lag?.note(Date.now() - storedAtMs > this.#behindMsMax || this.#backup!.hasLostPlace ? storedAtMs : undefined);
   }
 
   async #tick(): Promise<void> {
@@ -182,7 +184,7 @@ export class OwnedBackup {
 
   #current(): Promise<Backup> | undefined {
     const { owned } = this;
-    const target = this.#ownPlace() ?? this.clusterPlace();
+    const target = this.#ownPlace() ?? this.owned.clusterPlace();
     if (target === undefined) return void this.#close();
     const { place, id: settings } = target;
     if (settings === this.#opened?.settings) return this.#opened.backup;
@@ -197,7 +199,7 @@ export class OwnedBackup {
         warn: (line) => this.log(`warn: ${owned.service}: ${line}`),
       });
     });
-    this.#opened = { settings, lag: new BackupLagFile(this.metaFolder, place, owned.epoch), backup };
+    this.#opened = { settings, lag: new BackupLagFile(owned.metaFolder, place, owned.epoch), backup };
     return backup;
   }
 

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
 import { LeaseManager } from "../../fleet/exactly_one/mod.ts";
 import type { CopyHint } from "../../fleet/mod.ts";
-import { copiesFolder, formatInstanceId, socketFile } from "../../host/home/mod.ts";
+import { copiesFolder, formatInstanceId, socketFile, uncopiedFolder } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Copy, Ownership } from "../ownership/mod.ts";
 import { statsOf } from "../process/mod.ts";
@@ -73,7 +73,7 @@ export class DataLeases extends Ownership {
 
   /** Loads the replication code if this node stores copies of service data. Await it before `begin`. */
   async prepare(): Promise<void> {
-    if (existsSync(copiesFolder())) await this.load();
+    if (existsSync(copiesFolder()) || existsSync(uncopiedFolder())) await this.load();
   }
 
   async load(): Promise<DataNode> {
@@ -86,6 +86,7 @@ export class DataLeases extends Ownership {
     this.manager.begin();
     this.node?.begin();
     void this.#followMembership();
+    void this.#followBackup();
   }
 
   override copyOf(service: string): CopyHint | undefined {
@@ -119,6 +120,7 @@ export class DataLeases extends Ownership {
     await this.releaseAll(drain, timeoutMs);
     await this.node?.transfers.lastUploads;
     await this.manager.end(drain, drainAll);
+    await this.node?.uncopied.end();
     this.node?.close();
   }
 
@@ -126,6 +128,14 @@ export class DataLeases extends Ownership {
   close(): void {
     this.manager.close();
     this.node?.close();
+  }
+
+  /** A node without a backup loads none of its code. */
+  async #followBackup(): Promise<void> {
+    const { stepped: changed, ended: signal } = this.options.fleet();
+    await this.options.fleet().informed();
+    const hasBackup = await holdsWithin(Infinity, () => this.options.places().isOn, { changed, signal });
+    if (hasBackup) (await this.load()).followBackup();
   }
 
   async #followMembership(): Promise<void> {

@@ -1,36 +1,42 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, orElse, repeatAligned, SECOND } from "../../base/mod.ts";
 import { finishReplacement } from "../../data/backup/mod.ts";
 import type { Capture } from "../../data/capture/mod.ts";
 import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import {
   assertDiskAnswers,
+  assertServiceName,
   checkDataDisk,
   copiesFolder,
   dataDirectory,
   home,
   hungDisks,
   isServiceName,
+  isUnrestored,
   PermitFile,
+  UNRESTORED_FILE,
 } from "../../host/home/mod.ts";
-import { namesIfReadable } from "../../host/sys/mod.ts";
+import { namesIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { type DataSettings, dataSettings, defaultDataSettings, packageManifest } from "../../package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
-import type { DataApi, DataSummary, NodeDataStatus } from "../../service/agent_api/mod.ts";
+import type { DataApi, DataSummary, FolderProgress, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
 import type { Copy, Ownership } from "../ownership/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
+import { folderFindings, progressOfCopy, progressOfFolder } from "./backup_progress.ts";
 import { stoppedBackupStatus } from "./backups.ts";
 import { CopyPeers } from "./copy_peers.ts";
 import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_options.ts";
-import { dataFindings, type LocalCopy, nodeDataStatus, ownedDataOf } from "./data_status.ts";
+import { dataFindings, type LocalCopy, nodeDataStatus, ownedDataOf, uncopiedStatus } from "./data_status.ts";
 import { imageVolumesOf } from "./image_volumes.ts";
 import { RaftRecords } from "./raft_records.ts";
+import { StoppedData } from "./stopped_data.ts";
 import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
 import { Transfers } from "./transfers.ts";
+import { UncopiedFolders } from "./uncopied_folders.ts";
 
 const CLOCK: ReplicaPorts["clock"] = {
   steadyMs: () => performance.now(),
@@ -38,15 +44,20 @@ const CLOCK: ReplicaPorts["clock"] = {
   wait: (ms, notifier, seen) => notifier.after(seen, undefined, ms),
 };
 
-/** Manages this node's copies of service data. */
+/** Manages the data of this node's services: their copies, and the folders without copies. */
 export class DataNode implements DataApi {
   readonly peers: CopyPeers;
   readonly transfers: Transfers;
+  readonly uncopied: UncopiedFolders;
+  readonly #stopped: StoppedData;
+  readonly #closed = new AbortController();
   readonly #copies = new Map<string, LocalCopy & Copy>();
   readonly #records = new RaftRecords();
 
   constructor(private readonly options: DataOptions, private readonly ownership: Ownership) {
     this.transfers = new Transfers(options);
+    this.uncopied = new UncopiedFolders(options, this.transfers, (service) => this.#isCopy(service));
+    this.#stopped = new StoppedData(options, ownership);
     this.peers = new CopyPeers(
       options.cluster,
       (service) => (this.#copies.get(service) ?? this.#required(service)).replica.follower,
@@ -56,6 +67,21 @@ export class DataNode implements DataApi {
   /** Resumes the copies that exist in the home. */
   begin(): void {
     for (const service of namesIfReadable(copiesFolder()).filter(isServiceName)) this.add(service);
+  }
+
+  /** Keeps all folders of this node in the cluster's backup from now on. Call it once. */
+  followBackup(): void {
+    const { supervisor } = this.options.local;
+    const signal = AbortSignal.any([this.#closed.signal, this.options.fleet().ended]);
+    repeatAligned(SECOND, signal, () => supervisor.attempt("backing the folders up", () => this.backupProgress()));
+  }
+
+  /** Begins the backups that are missing, and returns how far each folder of this node is in the cluster's backup. */
+  backupProgress(): FolderProgress[] {
+    return [
+      ...[...this.#copies.values()].flatMap((copy) => progressOfCopy(copy, this.#stopped.review(copy))),
+      ...this.uncopied.review().map(progressOfFolder),
+    ];
   }
 
   get copies(): ReadonlyMap<string, Copy> {
@@ -83,7 +109,7 @@ export class DataNode implements DataApi {
       assertAnswers: () => assertDiskAnswers(service),
       exclude: () => settings()?.exclude ?? storedExclude(),
       maySwitchToWal: () => settings()?.wal ?? false,
-      pids: () => this.#pidsOf(service),
+      pids: () => this.options.local.supervisor.pidsOf(service),
       takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
       log,
     });
@@ -103,7 +129,7 @@ export class DataNode implements DataApi {
       ownName: () => this.options.cluster.name,
       imageVolumes: () => imageVolumesOf(this.options.local, service),
       // A follower that has never run the service has no settings, and the cluster's backup covers its data all the same.
-      backupPlace: () => settings()?.backup ?? this.options.clusterPlaceOf(service)?.place,
+      backupPlace: () => settings()?.backup ?? this.options.places().ofService(service)?.place,
       backup: () => {
         if (replica.owner !== undefined) return this.transfers.backupStatus(service);
         const place = this.options.local.supervisor.deployed.get(service) && settings() && copy.backupPlace();
@@ -135,6 +161,8 @@ export class DataNode implements DataApi {
 
   /** See `TaskLeases.startWait`. */
   startWait(service: string, sha256: string): Promise<void> | undefined {
+    const replacement = this.uncopied.replacementOf(service);
+    if (replacement !== undefined) return replacement;
     const operation = this.#copies.get(service)?.disk.operation;
     if (operation === undefined) return undefined;
     return orElse(() => dataSettings(packageManifest(sha256)) === undefined, false) ? operation : undefined;
@@ -142,6 +170,7 @@ export class DataNode implements DataApi {
 
   /** Call it before a worker of this package starts. Throws like `Ownership.beforeUncopiedStart`. */
   beforeStart(service: string, sha256: string): void {
+    this.uncopied.beforeStart(service);
     if (!this.#copies.has(service)) return;
     if (dataSettings(packageManifest(sha256)) === undefined) this.ownership.beforeUncopiedStart(service);
     // The worker must not begin on the terms of the previous release, which may have needed fewer copies.
@@ -155,10 +184,20 @@ export class DataNode implements DataApi {
   async dataStatus(service: string): Promise<NodeDataStatus> {
     await this.options.fleet().informed();
     await this.transfers.checkBackupPlace(service);
+    if (this.#isUncopied(service)) {
+      this.uncopied.review();
+      return await uncopiedStatus(
+        this.options,
+        service,
+        this.uncopied.settingsOf(service),
+        this.transfers.backupStatus(service),
+      );
+    }
     return await nodeDataStatus(this.options.cluster.name, this.#required(service));
   }
 
   holdData(service: string): AsyncGenerator<boolean, void, void> {
+    if (this.#isUncopied(service)) return this.uncopied.hold(service, currentCall()!.signal);
     return holdData(this.#required(service), this.ownership, this.transfers, currentCall()!.signal);
   }
 
@@ -180,6 +219,7 @@ export class DataNode implements DataApi {
     if (![epoch, fence].every((number) => Number.isSafeInteger(2 * number) && Number.isInteger(number))) {
       throw new CellError("INVALID_ARGUMENT", `expected whole numbers, found ${epoch} and ${fence}`);
     }
+    if (this.#isUncopied(service)) return await this.options.moveHere(service);
     const { disk, replica } = this.#required(service);
     const { position } = await this.dataStatus(service);
     const from = position && disk.state ? { ...position, history: disk.state.history } : undefined;
@@ -187,12 +227,24 @@ export class DataNode implements DataApi {
     await publishTakeover(this.options.fleet(), service, { history: disk.state!.history, from });
   }
 
+  acceptUnrestored(service: string): Promise<void> {
+    assertServiceName(service);
+    if (isUnrestored(service)) {
+      rmSync(join(dataDirectory(service), UNRESTORED_FILE));
+      syncPath(dataDirectory(service));
+      this.options.local.supervisor.refreshSpec(service);
+    }
+    return Promise.resolve();
+  }
+
   /** Returns the findings about this node's copies of service data. */
   findings(): KnownFinding[] {
-    return [...this.#copies.values()].flatMap(dataFindings);
+    return [...[...this.#copies.values()].flatMap(dataFindings), ...this.uncopied.review().flatMap(folderFindings)];
   }
 
   close(): void {
+    this.#closed.abort();
+    this.uncopied.close();
     for (const { replica } of this.#copies.values()) replica.close();
     this.#records.close();
   }
@@ -202,9 +254,16 @@ export class DataNode implements DataApi {
     return this.add(service);
   }
 
-  #pidsOf(service: string): number[] {
-    const { core, processes } = this.options.local.supervisor;
-    return core.instancesOf(service).flatMap(({ id }) => processes.pidOf(id) ?? []);
+  /** Whether replication uses a service's folder, or is about to. */
+  #isCopy(service: string): boolean {
+    const role = this.#copies.get(service)?.disk.state?.role;
+    return role !== undefined && role !== "detached";
+  }
+
+  /** Whether a service has no `[cell.data]`. False for one that neither this node nor the cluster has. */
+  #isUncopied(service: string): boolean {
+    const size = this.options.fleet().desiredState(service)?.size;
+    return size === undefined ? this.uncopied.settingsOf(service) !== undefined : !this.ownership.isCopied(service);
   }
 
   #portsOf(service: string): Omit<ReplicaPorts, "disk" | "isDiskFull" | "settings" | "log"> {
@@ -228,10 +287,14 @@ export class DataNode implements DataApi {
     const firstSettings = settings()!;
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
+    // The service may just have got `[cell.data]`.
+    this.uncopied.review();
     const endBackup = this.transfers.onOwner({
       mayPrune: () => !this.ownership.isHeld(service),
+      clusterPlace: () => this.options.places().ofService(service),
       service,
       folder,
+      metaFolder: join(copiesFolder(), service),
       capture,
       dataId,
       epoch,

@@ -1,5 +1,5 @@
+import type { ClusterPlaces } from "../../backup/cluster/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { BackupPlace } from "../../data/backup/mod.ts";
 import type { Fleet } from "../../fleet/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { SecretsSource } from "./backups.ts";
@@ -15,8 +15,11 @@ export interface DataOptions {
   generatedSecrets(service: string): SecretsSource;
   /** See `KeptImages.delaysMove`. */
   awaitsImage(service: string): boolean;
-  /** The cluster's backup, for a service without one of its own; undefined if the cluster has none. */
-  clusterPlaceOf(service: string): BackupPlace | undefined;
+  readonly places: () => ClusterPlaces;
+  /** Whether a service has data on this node, or may have. */
+  hasData(service: string): boolean;
+  /** See `DesiredStateEditor.takeOver`. */
+  moveHere(service: string): Promise<void>;
   /** See `RestoredNode.startWait`. */
   restoreWait(service: string, sha256: string): Promise<void> | undefined;
   /** The time of the backup's state that the last restore has put into a service's folder. */

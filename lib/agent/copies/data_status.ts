@@ -1,9 +1,11 @@
 import { lstatSync } from "node:fs";
+import { join } from "node:path";
 import { counted, nameList, orElse, takeoverAdvice } from "../../base/mod.ts";
 import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
+import { assertDiskAnswers, home, isUnrestored, UNRESTORED_FILE } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import type { DataSettings } from "../../package/mod.ts";
 import type {
@@ -17,8 +19,9 @@ import type {
 import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/findings/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
 import { backupFindings } from "./backup_findings.ts";
+import type { DataOptions } from "./data_options.ts";
 import { failoverStatus, lacksStayUp } from "./failover_status.ts";
-import { filledVolumes } from "./image_volumes.ts";
+import { filledVolumes, imageVolumesOf } from "./image_volumes.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
@@ -67,6 +70,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     dataId: disk.state?.dataId ?? null,
     position: wasOwner ? own : followed ?? null,
     problem: replica.problem ?? null,
+    ...isUnrestored(copy.service) && { isUnrestored: true },
     warnings: [
       ...dataFindings(copy).map(({ text }) => text),
       ...disk.setAside.filter(isTail).map((folder) =>
@@ -79,6 +83,37 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
     ...copy.backupPlace() !== undefined && { hasBackup: true },
+    ...volumes.length > 0 && { filledVolumes: volumes },
+  };
+}
+
+/** See `DataApi.dataStatus`, for a service without `[cell.data]`. `settings` are undefined unless it is deployed here. */
+export async function uncopiedStatus(
+  { cluster: { name: node }, local }: DataOptions,
+  service: string,
+  settings: DataSettings | undefined,
+  backup: BackupStatus | null,
+): Promise<NodeDataStatus> {
+  assertDiskAnswers(service);
+  const folder = join(home(), "data", service);
+  const { files, caches } = await listFiles({ folder, settings: () => settings });
+  const hasFiles = files.some(({ path }) => path !== UNRESTORED_FILE);
+  const volumes = filledVolumes(folder, imageVolumesOf(local, service) ?? []);
+  const copies: CopyStatus[] = [{ node, state: "owner", lagMs: 0, error: null }];
+  return {
+    node,
+    role: settings !== undefined ? "owner" : hasFiles ? "files" : "none",
+    isUncopied: true,
+    epoch: 0,
+    fence: 0,
+    dataId: null,
+    position: null,
+    problem: null,
+    ...isUnrestored(service) && { isUnrestored: true },
+    warnings: [...backupFindings(service, backup).map(({ text }) => text), ...coverageWarnings(caches, [])],
+    owned: settings === undefined
+      ? null
+      : { wantedCopies: 1, minCopies: 1, copies, ...summaryOf(files), unprotected: [], backup },
     ...volumes.length > 0 && { filledVolumes: volumes },
   };
 }
@@ -217,17 +252,25 @@ function ownedStatus(
       { node: nodeName(owner.ports.nodeId()), state: "owner", lagMs: 0, error: null },
       ...others.sort((one, other) => one.node.localeCompare(other.node)),
     ],
-    fileCount: files.length,
-    bytes: files.reduce((total, { bytes }) => total + bytes, 0),
-    files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
+    ...summaryOf(files),
     unprotected: owner.capture.unprotected.slice(0, LISTED_FILES_MAX),
     backup: backup(),
     ...settings()!.stayUp && { failover: failoverStatus(owner, settings()!, ownName()) },
   };
 }
 
+function summaryOf(files: readonly DataFile[]): Pick<OwnedDataStatus, "fileCount" | "bytes" | "files"> {
+  return {
+    fileCount: files.length,
+    bytes: files.reduce((total, { bytes }) => total + bytes, 0),
+    files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
+  };
+}
+
 /** Lists the files of a copy, without excluded ones, and its cache folders. The service may change the folder meanwhile. */
-async function listFiles({ folder, settings }: LocalCopy): Promise<{ files: DataFile[]; caches: string[] }> {
+async function listFiles(
+  { folder, settings }: Pick<LocalCopy, "folder" | "settings">,
+): Promise<{ files: DataFile[]; caches: string[] }> {
   const filter = new PathFilter(settings()?.exclude ?? []);
   const caches: string[] = [];
   const sizes = new Map<string, number>();

@@ -24,7 +24,6 @@ import {
   type Variables,
 } from "../../data/backup/mod.ts";
 import { CHANGE_FORMAT, FileTable, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
-import { copiesFolder } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type {
@@ -49,7 +48,6 @@ const PROBE_MS_MAX = 7 * SECOND;
 const START_MS_MAX = 10 * MINUTE;
 
 interface Entry extends OwnedData {
-  readonly metaFolder: string;
   readonly backup: OwnedBackup;
 }
 
@@ -67,15 +65,12 @@ export class Transfers implements DataTransferApi {
    * which must be awaited before the ownership ends.
    */
   onOwner(owned: OwnedData): () => Promise<void> {
-    const { service } = owned;
+    const { service, metaFolder } = owned;
     const secrets = this.options.generatedSecrets(service);
-    const metaFolder = join(copiesFolder(), service);
-    const { log, clusterPlaceOf } = this.options;
-    const variables = this.#variablesOf(service);
-    const backup = new OwnedBackup(owned, metaFolder, variables, secrets, log, () => clusterPlaceOf(service));
+    const backup = new OwnedBackup(owned, this.#variablesOf(service), secrets, this.options.log);
     // Remove staged files that a crash may have left.
     if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));
-    this.#entries.set(service, { ...owned, metaFolder, backup });
+    this.#entries.set(service, { ...owned, backup });
     return async () => {
       this.#entries.delete(service);
       await backup.end();
@@ -105,6 +100,11 @@ export class Transfers implements DataTransferApi {
   /** See `OwnedBackup.checkPlace`. */
   async checkBackupPlace(service: string): Promise<void> {
     await this.#entries.get(service)?.backup.checkPlace();
+  }
+
+  /** The backup of the data that this node owns. */
+  backupOf(service: string): OwnedBackup | undefined {
+    return this.#entries.get(service)?.backup;
   }
 
   backupStatus(service: string): BackupStatus | null {
@@ -236,6 +236,8 @@ export class Transfers implements DataTransferApi {
         this.options.log(`${service}: its files were replaced${kept}`);
         await removeTree(staged);
       });
+      // The new files may have ended a wait since a restore.
+      this.options.local.supervisor.refreshSpec(service);
       return { node, ...state, replaced, isAdopted: false };
     } catch (error) {
       const { code, message } = toCellError(error, isDiskFull(error) ? "RESOURCE_EXHAUSTED" : "FAILED_PRECONDITION");

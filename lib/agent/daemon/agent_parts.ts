@@ -84,7 +84,7 @@ export class AgentParts {
       settings,
       heldBack,
       log,
-      clusterPlaceOf: (service) => this.backup.placeOf(service),
+      places: () => this.backup.places,
       restoreWait: (service, sha256) => this.#restored.startWait(service, sha256),
       restoredDataAt,
     });
@@ -98,6 +98,7 @@ export class AgentParts {
       readersOf: (service) => this.kept.artifacts.readersOf(service),
       hasData: (service) => this.kept.hasData(service),
       hasCopy: (service) => leases.node?.copies.get(service)?.disk.state !== undefined,
+      progress: async () => (await leases.load()).backupProgress(),
       downloadImage: (image, platforms) => images.download(image, platforms),
       command: options.backupCommand ?? [],
       log,

@@ -48,7 +48,7 @@ import { Adopter } from "./adoption/adopter.ts";
 import { hasKeptActive } from "./orders/takeover.ts";
 
 /** The parts of the agent that the fleet is put together from. */
-export interface FleetWiringOptions extends Pick<DataOptions, "clusterPlaceOf" | "restoreWait" | "restoredDataAt"> {
+export interface FleetWiringOptions extends Pick<DataOptions, "places" | "restoreWait" | "restoredDataAt"> {
   readonly local: LocalServices;
   readonly node: AgentService;
   readonly images: NodeImages;
@@ -104,7 +104,9 @@ export class FleetWiring {
       local,
       cluster,
       fleet: (): Fleet => this.fleet,
-      clusterPlaceOf: options.clusterPlaceOf,
+      places: options.places,
+      hasData: (service) => this.hasData(service),
+      moveHere: (service) => this.editor.takeOver(service),
       restoreWait: options.restoreWait,
       restoredDataAt: options.restoredDataAt,
       awaitsImage: (service) => this.images.delaysMove(service),

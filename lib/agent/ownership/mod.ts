@@ -29,5 +29,5 @@
  * The simulation judges only answers, disks and the store, so it also checks a change of the rules. A new setting, kind
  * of node, fault or command is a row in the tables of `testing/fault_storm.ts`. `CELL_SEED` replays one storm.
  */
-export { Ownership } from "./ownership.ts";
+export { type Hold, Ownership } from "./ownership.ts";
 export type { Copy, LoneFences } from "./ports.ts";

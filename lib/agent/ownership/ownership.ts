@@ -152,9 +152,14 @@ export class Ownership implements FleetLeases {
     return this.#needsRecovery(service) ? `its data's owner was interrupted. ${advice}` : undefined;
   }
 
-  /** Throws NOT_FOUND unless the records let this node have a copy of a service's data. */
+  /** Whether the records let this node have a copy of a service's data. */
+  isCopied(service: string): boolean {
+    return this.#mode(service) === "copied";
+  }
+
+  /** Throws NOT_FOUND unless `isCopied`. */
   assertCopied(service: string): void {
-    if (this.#mode(service) === "copied") return;
+    if (this.isCopied(service)) return;
     throw new CellError("NOT_FOUND", `the cluster has no service ${service} with [cell.data] in its cell.toml`);
   }
 

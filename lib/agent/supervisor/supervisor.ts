@@ -41,6 +41,7 @@ import { imageWaitsOf } from "./missing_images.ts";
 import { PendingSyncs } from "./pending_syncs.ts";
 import { updateSharedView } from "./shared_view.ts";
 import { HostPathWaits } from "./host_path_waits.ts";
+import { unrestoredBlockOf } from "./unrestored_block.ts";
 import { abortCandidate } from "./abort_candidate.ts";
 
 /** How long the agent waits after SIGKILL. A process that is still there is blocked in the kernel. */
@@ -170,7 +171,8 @@ export class Supervisor implements Supervision {
       swap: this.roots.stopsFirst(service) ? "after" : this.listings.swapOf(service),
       isRole: this.deployed.isRole(service.name),
       blockOf: (release) =>
-        this.imageWaits.blockOf(service.name, release) ?? this.hostPathWaits.blockOf(service.name, release) ??
+        unrestoredBlockOf(service.name) ?? this.imageWaits.blockOf(service.name, release) ??
+          this.hostPathWaits.blockOf(service.name, release) ??
           blockOf(release),
     });
     this.apply(this.core.setSpec(spec, this.now()));
@@ -244,6 +246,11 @@ export class Supervisor implements Supervision {
     this.memory.poll();
     this.apply(effects);
     return this.scaled.onHeartbeat(id.service, pid, load) === "known" ? "known" : "unknown";
+  }
+
+  /** The pids of a service's workers. */
+  pidsOf(service: string): number[] {
+    return this.core.instancesOf(service).flatMap(({ id }) => this.processes.pidOf(id) ?? []);
   }
 
   /** Whether a service may have callers. False if it is down and has never answered since this agent started. */

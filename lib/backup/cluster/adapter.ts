@@ -1,12 +1,14 @@
 import { existsSync } from "node:fs";
 import { CellError } from "../../base/mod.ts";
 import type { PeerCaller } from "../../cluster/peer_api/mod.ts";
-import type { BackupPlace, Storage } from "../../data/backup/mod.ts";
+import type { Storage } from "../../data/backup/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import { type Announcement, announcementOf } from "./announcement.ts";
+import { announcementOf } from "./announcement.ts";
 import type { BackupNode, BackupNodeOptions } from "./backup_node.ts";
+import { choose } from "./choices.ts";
+import { ClusterPlaces } from "./cluster_places.ts";
 import { LOST_WRITER_PROBLEM, lostWriterOf, noteRemovals } from "./lost_writer.ts";
 import { settingsFile } from "./settings_file.ts";
 
@@ -20,11 +22,17 @@ export interface ClusterBackupOptions extends BackupNodeOptions {
 
 /** Connects the cluster's backup with this agent. Its code is loaded only on a node that takes part. */
 export class ClusterBackupAdapter implements ClusterBackupApi {
+  readonly places: ClusterPlaces;
   #loading: Promise<BackupNode> | undefined;
-  #announced: Announcement | undefined;
   #node: BackupNode | undefined;
 
   constructor(private readonly options: ClusterBackupOptions) {
+    this.places = new ClusterPlaces({
+      fleet: options.fleet,
+      isDrill: options.restored.isDrill,
+      node: () => options.cluster.name,
+      openData: async (service, announced) => await (await this.#load()).openData(service, announced),
+    });
     options.fleet.subscribe({ onRemovals: (nodes) => noteRemovals(options.fleet, nodes) });
     const storage = async (caller: PeerCaller, service: string, generation: string): Promise<Storage> =>
       (await this.#loadFor(caller, service)).dataStorage(service, generation);
@@ -33,6 +41,11 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
         const { fleet, artifacts } = options;
         if (announcementOf(fleet)?.node === node) return artifacts.backupGrants.serve(id, node, publicKey);
         throw new CellError("PERMISSION_DENIED", "the node is not known to write the cluster's backup");
+      },
+      async *backupProgress() {
+        for (const { service, hostPath = "", completeAt, problem } of await options.progress()) {
+          yield { service, hostPath, completeAtMs: completeAt?.getTime() ?? 0, problem: problem?.toWellFormed() ?? "" };
+        }
       },
       backupSecret: async (caller, service, generation) =>
         (await this.#loadFor(caller, service)).dataSecret(service, generation),
@@ -78,16 +91,6 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
     return [{ code: "backup-down", text: `the cluster's backup ${LOST_WRITER_PROBLEM}` }];
   }
 
-  /** See `DataOptions.clusterPlaceOf`. */
-  placeOf(service: string): BackupPlace | undefined {
-    const { fleet } = this.options;
-    // The fleet ends before the owners of data have stored their last writes.
-    const announced = this.#announced = fleet.view === undefined ? this.#announced : announcementOf(fleet);
-    if (announced === undefined || this.options.restored.isDrill) return undefined;
-    const { place, generation } = announced;
-    return { place, id: generation, open: async () => await (await this.#load()).openData(service, announced) };
-  }
-
   async clusterBackup(): Promise<ClusterBackupStatus | null> {
     const { fleet } = this.options;
     await fleet.loaded();
@@ -102,6 +105,14 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
 
   async startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void> {
     await (await this.#load()).startClusterBackup(request, isTrial);
+  }
+
+  async undecidedFolders(): ReturnType<ClusterBackupApi["undecidedFolders"]> {
+    return existsSync(settingsFile()) || this.places.isOn ? await (await this.#load()).undecidedFolders() : [];
+  }
+
+  chooseForBackup(pathOrService: string, isIncluded: boolean): Promise<void> {
+    return choose(this.options.fleet, pathOrService, isIncluded);
   }
 
   async stopClusterBackup(): Promise<void> {

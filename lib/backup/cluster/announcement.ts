@@ -15,7 +15,7 @@ export interface Announcement {
   readonly generation: string;
 }
 
-/** Publishes this node's place and generation, or withdraws them. Does nothing while the cluster has no service. */
+/** Publishes this node's place and generation, or withdraws them. */
 export function announce(fleet: Fleet, settings: { place: string; generation: string } | undefined): void {
   const text = settings && `${settings.generation} ${shortened(settings.place, PLACE_LENGTH_MAX)}`;
   fleet.view?.extensions.write(CLUSTER_BACKUP, "", Buffer.from(text ?? ""));

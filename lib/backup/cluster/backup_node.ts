@@ -14,7 +14,7 @@ import { PeerStorage } from "./peer_storage.ts";
 import { dataFolder, Place, secretOfFolder } from "./place/mod.ts";
 import { assertMayWrite, assertOwnKey, assertUsable, writtenElsewhere } from "./start_checks.ts";
 import { readSettings, settingsFile, type WriterSettings, writeSettings } from "./settings_file.ts";
-import { BackupWriter, Collector, type Survey, surveyCluster, type SurveyedNode } from "./writer/mod.ts";
+import { BackupWriter, Collector, Completeness, type Survey, surveyCluster, type SurveyedNode } from "./writer/mod.ts";
 
 const RESUME_ADVICE = `To go on, run cell backup --to with its place, and its key as ${BACKUP_KEY_SECRET}`;
 
@@ -30,10 +30,11 @@ interface Writing {
   readonly place: Place;
   readonly writer: BackupWriter;
   readonly collector: Collector;
+  readonly completeness: Completeness;
 }
 
 /** This node's part in the cluster's backup: as its writer, or as an owner of data. */
-export class BackupNode implements ClusterBackupApi {
+export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
   #writing: Writing | undefined;
   /** Why the stored settings are unusable. */
   #failure: string | undefined;
@@ -61,15 +62,22 @@ export class BackupNode implements ClusterBackupApi {
     if (!existsSync(settingsFile()) && !this.#isSelf(announced?.node ?? "")) {
       return announced ? { place: announced.place, node: this.#nameOf(announced.node), written: null } : null;
     }
-    const { settings, writer, collector } = this.#writing ?? {};
-    const { services, uncovered } = (await surveyCluster(this.options, collector)).facts;
+    const { settings, writer, collector, completeness } = this.#writing ?? {};
+    const survey = await surveyCluster(this.options, collector);
+    const { facts: { services, uncovered }, excluded } = survey;
     const written = {
-      completeAt: writer?.completeAtMs === undefined ? null : new Date(writer.completeAtMs),
+      completeAt: null,
+      ...await completeness?.review(survey, () => writer!),
       problem: this.#obstacle() ?? writer?.problem ?? collector?.problem ?? null,
       services: services.filter(({ backup, isRemoved }) => backup === "cluster" && !isRemoved).map(({ name }) => name),
       uncovered: [...uncovered],
+      excluded,
     };
     return { place: settings?.place ?? announced?.place ?? "an unknown place", node: cluster.name, written };
+  }
+
+  async undecidedFolders(): Promise<Survey["undecided"]> {
+    return (await surveyCluster(this.options, undefined)).undecided;
   }
 
   startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void> {
@@ -96,6 +104,8 @@ export class BackupNode implements ClusterBackupApi {
       else await Promise.all([assertUsable(this.options, place), assertOwnKey(this.options, keys)]);
       await place.probe();
       if (isTrial) return;
+      // The announcement is a record, also on a machine that has no service yet.
+      await this.options.fleet.opened("starting the backup");
       const settings = { ...place.knownAccess, generation: before?.generation ?? await place.beginGeneration() };
       writeSettings(settings);
       this.#write(settings, place);
@@ -117,10 +127,12 @@ export class BackupNode implements ClusterBackupApi {
   findings(): KnownFinding[] {
     const obstacle = this.#obstacle();
     if (obstacle !== undefined) return [{ code: "backup-down", text: `the cluster's backup ${obstacle}` }];
-    const { writer, collector } = this.#writing ?? {};
+    const { writer, collector, completeness } = this.#writing ?? {};
     const problem = writer?.problem === undefined ? collector?.problem : undefined;
-    if (problem !== undefined) return [{ code: "backup-failing", text: `the cluster's backup ${problem}` }];
-    return writer?.findings() ?? [];
+    const ofWriter: KnownFinding[] = problem === undefined
+      ? writer?.findings() ?? []
+      : [{ code: "backup-failing", text: `the cluster's backup ${problem}` }];
+    return [...ofWriter, ...completeness?.findings() ?? []];
   }
 
   /** See `BackupWriter.flush`. */
@@ -132,6 +144,7 @@ export class BackupNode implements ClusterBackupApi {
   stopUploads(): void {
     this.#writing?.writer[Symbol.dispose]();
     this.#writing?.collector[Symbol.dispose]();
+    this.#writing?.completeness.store();
   }
 
   #forget(): void {
@@ -178,11 +191,14 @@ export class BackupNode implements ClusterBackupApi {
       await fleet.informed();
       if (this.#writing?.settings === settings) announce(fleet, settings);
       collector.collect();
-      return await surveyCluster(this.options, collector);
+      const found = await surveyCluster(this.options, collector);
+      completeness.follow(found, () => writer);
+      return found;
     };
     this.#forget();
-    const writer = outsideCalls(() => new BackupWriter({ settings, place, command, survey, log }));
-    this.#writing = { settings, place, writer, collector };
+    const completeness = new Completeness(this.options, settings.generation);
+    const writer: BackupWriter = outsideCalls(() => new BackupWriter({ settings, place, command, survey, log }));
+    this.#writing = { settings, place, writer, collector, completeness };
   }
 
   /** Why this node does not write the backup that it should. */

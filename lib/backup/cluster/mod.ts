@@ -13,11 +13,13 @@
  * | `cluster/pieces/RANDOM`                     | up to 4 MiB of an archive, sealed for the user's key           |
  * | `cluster/probe`                             | random; the command has tried the storage                      |
  * | `data/SERVICE/…`                            | the backup of a service's data, under a key of its own         |
+ * | `data/SERVICE/nodes/NODE/…`                 | the same for each further node with a folder of its own        |
+ * | `data/SERVICE/nodes/NODE/hosts/HASH/…`      | the same for a host folder that the user has included          |
  *
  * **The user's key is on no node** (`place/keys.ts`). The writer has its public half, and a secret from which the keys of
  * the services follow. It authenticates each object with that secret, because anybody with the public half can seal.
  *
- * **A restore changes nothing until it has everything** (`restore/`). It then begins a generation, and replaces the home
+ * **A restore changes nothing until it has all that can be read** (`restore/`). It then begins a generation, and replaces the home
  * as `cell restore FILE` does. The agent that starts next takes the data over, unless the backup lists other members.
  *
  * **Turned down.**
@@ -26,5 +28,6 @@
  * - A snapshot of the store also where the writer has a member: a restored member already knows when to catch up or to wait.
  */
 export { ClusterBackupAdapter } from "./adapter.ts";
+export type { ClusterPlaces } from "./cluster_places.ts";
 export { restoredDataAt } from "./restored_data.ts";
 export { readRestoreRecord, writeRestoreRecord } from "./restore_record.ts";

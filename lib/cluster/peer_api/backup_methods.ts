@@ -7,12 +7,13 @@ const path = { kind: "string", maxLength: 1 * KIB } as const;
 const folder = [service, { name: "generation", type: path }] as const;
 const object = [...folder, { name: "name", type: path }] as const;
 const content = { kind: "bytes", maxLength: 12 * MIB } as const;
+const text = { kind: "string", maxLength: 64 * KIB } as const;
 const time = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as const;
 /** An object passes the caller's uplink, and then the storage's own attempts. */
 const common = { from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as const;
 
 /**
- * The methods of the cluster's backup. The writer calls `sealedForBackup`. With the others, the owner of a service's data
+ * The methods of the cluster's backup. The writer calls `sealedForBackup` and `backupProgress`. With the others, the owner of a service's data
  * reaches its folder, and the writer answers only the nodes that have the service, and may read its secrets.
  */
 export const BACKUP_METHODS = {
@@ -22,6 +23,21 @@ export const BACKUP_METHODS = {
     idempotent: true,
     params: [{ name: "id", type: path }, { name: "publicKey", type: { kind: "bytes", maxLength: 32 } }],
     result: content,
+  },
+  /** Streams a `FolderProgress` for each folder of this node. An empty text or the time 0 stands for none. */
+  backupProgress: {
+    from: "agent",
+    params: [],
+    result: {
+      kind: "object",
+      properties: {
+        service: { type: service.type },
+        hostPath: { type: text },
+        completeAtMs: { type: time },
+        problem: { type: text },
+      },
+    },
+    resultStream: true,
   },
   /** Returns the key of the service's folder. */
   backupSecret: { from: "agent", idempotent: true, params: [...folder], result: path },

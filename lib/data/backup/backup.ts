@@ -5,6 +5,7 @@ import { beginBridge } from "./bridge.ts";
 import { FolderStorage } from "./folder_storage.ts";
 import { Job } from "./job.ts";
 import type { LackingFiles } from "./lacking_files.ts";
+import { CONTINUOUS, type Pace } from "./pace.ts";
 import { prune } from "./prune.ts";
 import { type Author, type Generation, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
 import { SegmentWriter } from "./segment_writer.ts";
@@ -31,6 +32,8 @@ export interface BackupSource extends Author {
   readonly capture: Pick<Capture, "reader">;
   /** Aborts when the folder must no longer be read. Changes that were already read can still be stored. */
   readonly ended: AbortSignal;
+  /** @default CONTINUOUS */
+  readonly pace?: Pace | undefined;
   keepMs(): number;
   /** Whether old generations may be deleted. False while a command may be reading an old state. */
   mayPrune(): boolean;
@@ -52,6 +55,7 @@ interface Progress {
  * `problem` reports failures.
  */
 export class Backup implements Disposable {
+  readonly pace: Pace;
   /** When a verification last found the newest state intact. */
   verifiedAtMs: number | undefined;
   /** The generation that the last verification found intact. Nothing is pruned without one. */
@@ -85,6 +89,8 @@ export class Backup implements Disposable {
   };
 
   constructor(readonly repository: Repository, private readonly source: BackupSource) {
+    this.pace = source.pace ?? CONTINUOUS;
+    this.#jobs.read.intervalMs = this.pace.readMs;
     this.#jobs.prune.dueMs = Infinity;
     if (repository.storage instanceof FolderStorage) this.#jobs.check.intervalMs = CHECK.folderMs;
   }
@@ -210,7 +216,12 @@ export class Backup implements Disposable {
     const bridge = isWanted() && !this.#isDamaged ? await beginBridge(this.repository, this.source) : undefined;
     if (bridge === undefined || !isWanted()) return;
     this.#hasBridged = true;
-    this.#writer = new SegmentWriter(this.repository, this.source.capture.reader(bridge.table), bridge.start);
+    this.#writer = new SegmentWriter(
+      this.repository,
+      this.source.capture.reader(bridge.table),
+      bridge.start,
+      this.pace,
+    );
     this.#jobs.check.error = undefined;
     // The first state comes before the snapshot, which would compete with it for the disk and the network.
     await this.#jobs.read.runNow();
@@ -245,7 +256,7 @@ export class Backup implements Disposable {
     unused.move();
     this.#drop(this.#writer);
     const start = { generationId: id, prefix: `${segmentFolder(id)}/`, earlierSegments: [], timeMs, lacking };
-    this.#writer = new SegmentWriter(repository, reader, start);
+    this.#writer = new SegmentWriter(repository, reader, start, this.pace);
     this.#basis = basis;
     this.#hasBridged = false;
     if (damage !== undefined) damage.isRepaired = true;

@@ -45,7 +45,7 @@ export { describeState } from "./describe_state.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";
 export { Job } from "./job.ts";
 export { type LackingFiles, lackingText } from "./lacking_files.ts";
-export { readBackup } from "./read_backup.ts";
+export { DamagedState, readBackup } from "./read_backup.ts";
 export { readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { FolderStorage } from "./folder_storage.ts";
@@ -53,7 +53,7 @@ export { type Author, ignoreDamage, Repository, storageAt } from "./repository.t
 export { s3Settings } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
 export { foreignSecrets, hasSecrets, readSecrets, type Secrets } from "./secrets_note.ts";
-export { BEHIND_MS_MAX } from "./segment_writer.ts";
+export { BEHIND_MS_MAX, type Pace, WITH_PAUSES } from "./pace.ts";
 export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";
 export { MissingBucket, type Storage, type StoredObject } from "./storage.ts";
 export type { Variables } from "./variables.ts";

@@ -5,6 +5,17 @@ import { mapAhead } from "./map_ahead.ts";
 import { type Generation, ignoreDamage, type Repository } from "./repository.ts";
 import { listRuns, missingSegment, runAt } from "./segment_listing.ts";
 
+/** The DATA_LOSS of a state that cannot be read. */
+export class DamagedState extends CellError {
+  /** `earlierMs` is the time of the state before the damage, if there is one. */
+  constructor(readonly damage: string, readonly earlierMs: number | undefined) {
+    super(
+      "DATA_LOSS",
+      earlierMs === undefined ? damage : `${damage}. For the state before it: --at ${isoTime(earlierMs)}`,
+    );
+  }
+}
+
 /** A generation, with the time of its last state at or before the requested time. */
 interface Candidate {
   readonly generation: Generation;
@@ -33,8 +44,7 @@ export async function* readBackup(repository: Repository, atMs = Infinity): Asyn
     }
   } catch (error) {
     ignoreDamage(error);
-    const advice = earlierMs === undefined ? "" : `. For the state before it: --at ${isoTime(earlierMs)}`;
-    throw new CellError("DATA_LOSS", (error as Error).message + advice);
+    throw new DamagedState((error as Error).message, earlierMs);
   }
 }
 

@@ -1,13 +1,12 @@
-import { MIB, SECOND } from "../../base/mod.ts";
+import { MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { encodeFrames, type Frame, type Mark, readFrames } from "./frames.ts";
 import { type LackingFiles, lackingFilesOf, type LackingSince } from "./lacking_files.ts";
+import type { Pace } from "./pace.ts";
 import type { Repository } from "./repository.ts";
 import { type EncodedPoint, encodePoint, storePoint } from "./resume_points.ts";
 import type { Gap } from "./segment_listing.ts";
 
-/** How far a backup may be behind, and how far a restored state may be before its time without counting as a gap. */
-export const BEHIND_MS_MAX: number = 10 * SECOND;
 const SEGMENT_BYTES = 2 * MIB;
 /**
  * A resume point follows changes of this size, and of this multiple of the last point's size. Smaller values cost more
@@ -72,6 +71,7 @@ export class SegmentWriter implements Disposable {
     private readonly repository: Repository,
     private readonly reader: ChangeReader,
     readonly start: RunStart,
+    private readonly pace: Pace,
   ) {
     this.markedMs = this.storedMs = start.timeMs;
     this.#lacking = this.storedLacking = start.lacking;
@@ -150,7 +150,7 @@ export class SegmentWriter implements Disposable {
       changes: new Uint8Array(),
       mark: { ...mark, timeMs },
       lacking: lacksOthers ? { ...lacking, timeMs } : undefined,
-      gap: hasChanges && timeMs - fromMs > BEHIND_MS_MAX ? { fromMs, toMs: timeMs } : undefined,
+      gap: hasChanges && timeMs - fromMs > this.pace.behindMsMax ? { fromMs, toMs: timeMs } : undefined,
       point: this.#bytes >= this.#nextPointAtBytes ? this.#takePoint() : undefined,
     });
     this.markedMs = timeMs;

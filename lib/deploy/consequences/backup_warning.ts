@@ -1,4 +1,5 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
+import { shellText } from "../../schema/json/mod.ts";
 import { connectToAgent, placedOwner } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 
@@ -18,6 +19,15 @@ export async function noteMissingBackup(context: Context, service: string): Prom
   if (await queryAdvice(context, service, question, isWithoutBackup(context)) !== true) return;
   const command = "cell backup --to s3://BUCKET/PREFIX --env-file .env.s3";
   report(context, "no-backup", service, `${service}: its data has no backup yet. For all services: ${command}`);
+}
+
+/** Names the host folders of a service about which the cluster's backup needs an answer. */
+export async function warnOfHostFolders(context: Context, service: string): Promise<void> {
+  const all = await queryAdvice(context, service, "what the cluster's backup lacks", context.agent.undecidedFolders());
+  for (const { path } of all?.filter(({ services }) => services.includes(service)) ?? []) {
+    const advice = `Run cell backup --include ${shellText(path)}, or --exclude`;
+    report(context, "backup-incomplete", service, `${service}: the backup lacks its host folder ${path}. ${advice}`);
+  }
 }
 
 /** False for a deploy-only ssh key, which may neither ask for the cluster's backup nor run the advised command. */

@@ -1,5 +1,5 @@
 /** A change's effects on a service's files, copies, variables, events and scaling. Nothing here changes a service. */
-export { noteMissingBackup, warnOfBackup } from "./backup_warning.ts";
+export { noteMissingBackup, warnOfBackup, warnOfHostFolders } from "./backup_warning.ts";
 export {
   changedNames,
   lossWarnings,

@@ -1,5 +1,5 @@
 import { toCellError } from "../../base/mod.ts";
-import { beforeReleaseOf, dataSettings, packageManifest } from "../../package/mod.ts";
+import { beforeReleaseOf, dataSettings, hostFoldersOf, packageManifest } from "../../package/mod.ts";
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import {
   fewNodesWarnings,
@@ -10,6 +10,7 @@ import {
   reportOnStayUp,
   warnOfBackup,
   warnOfFiles,
+  warnOfHostFolders,
   warnOfNodes,
   warnOfNoOffer,
   warnOfPorts,
@@ -137,6 +138,7 @@ async function reportOnBackup(
   { detach }: DeployOptions,
 ): Promise<void> {
   const { service, config } = built;
+  if (hostFoldersOf(config).length > 0) await warnOfHostFolders(context, service);
   const data = dataSettings(config);
   if (data === undefined) return;
   if (data.backup === undefined) {

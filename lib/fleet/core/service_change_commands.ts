@@ -55,7 +55,7 @@ import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
 import { askedOf } from "./size_trial.ts";
 import { dataText, type FoundFiles, leaveDataText, refusal, unfitError } from "./change_refusals.ts";
 import { NodeDrain } from "./node_drain.ts";
-import { movedSizing } from "./service_move.ts";
+import { movedSizing, takenOverSizing } from "./service_move.ts";
 import { ROLLBACK_OBSERVE_MS, SECRETS_OBSERVE_MS_MIN } from "./rollback_trial.ts";
 import { tiedTo } from "./release_settings.ts";
 import { isPinned, pinnedShares } from "./pinned_placement.ts";
@@ -437,6 +437,11 @@ export class ServiceChanges {
   move(service: string, from: string, to: string, leavesData: boolean, files: FoundFiles = new Map()): Change {
     const request = { from, to, leavesData, files };
     return this.resize(service, movedSizing(this.core, this.require(service), request, this.newId));
+  }
+
+  /** Returns the records that bring a service to this node. Throws like `takenOverSizing`. */
+  takeOver(service: string): Change {
+    return this.resize(service, takenOverSizing(this.core, this.require(service), this.newId));
   }
 
   /** Throws if a service whose files are all on one node would get a replica on a node that has no folder in use. */

@@ -1,6 +1,6 @@
-import { isPin, NOT_REACHABLE } from "../../base/mod.ts";
+import { isMachineTerm, isPin, nameList, NOT_REACHABLE, unmetCondition } from "../../base/mod.ts";
 import { areMutualManagers, copyWaitText, hasUsableCopy, reachOf } from "./copy_placement.ts";
-import { dataReportsOf, leftCopiesOf } from "./data_placement.ts";
+import { dataReportsOf, leftCopiesOf, nodesWithWantedData } from "./data_placement.ts";
 import type { FleetState } from "./fleet_state.ts";
 import { isSingle, type SizeRecord, type Sizing, type VersionId } from "./record_types.ts";
 import { filesAtTargetText } from "./service_status_report.ts";
@@ -11,7 +11,7 @@ import { type Plan, type PlanContext } from "./service_plan.ts";
 import { planOf } from "./service_planner.ts";
 import { trialAfterMove } from "./size_trial.ts";
 import { dataText, type FoundFiles, refusal, stoppedText } from "./change_refusals.ts";
-import { changedOn, isPinned, isPinnedTo } from "./pinned_placement.ts";
+import { changedOn, isPinned, isPinnedTo, pinnedTo } from "./pinned_placement.ts";
 
 /** A `cell move` between two nodes, given by id. */
 export interface MoveRequest {
@@ -77,6 +77,34 @@ export function movedSizing(
   const made = moves.filter((move) => !plan.size.moves.includes(move) && !(keepsSource && move.node === from));
   const trial = plan.size.trial && trialAfterMove(plan.size.trial, from, to, made, movesId);
   return { ...plan.size, moves, movesId, trial };
+}
+
+/**
+ * Returns the settings with which this node runs a service without `[cell.data]` in place of its lost nodes. It drops the
+ * user's conditions that this node does not meet. Throws FAILED_PRECONDITION if a live node has the service.
+ */
+export function takenOverSizing({ context, self }: FleetState, plan: Plan, newId: () => VersionId): Sizing {
+  const { service, size } = plan;
+  if (plan.live.includes(self.id)) return size;
+  const refuse = (why: string): never => {
+    throw refusal(`taking ${service} over: ${why}`);
+  };
+  const others = plan.live.map((id) => context.membership.get(id)!.name).sort();
+  if (others.length > 0) refuse(`${nameList(others)} still has it. cell move takes it off a node`);
+  const node = context.membership.get(self.id)!;
+  const fitting = size.where.filter((one) =>
+    !isPin(one) && (isMachineTerm(one) || !unmetCondition([one], node.labels))
+  );
+  const pin = { node: self.id, replicas: size.pinned[0]?.replicas ?? 1, isStopped: size.isStopped };
+  const left = nodesWithWantedData(plan.reports).filter(({ id }) => id !== self.id);
+  const moves = [{ node: self.id, replicas: 1 }, ...left.map(({ id }) => ({ node: id, replicas: 0 }))];
+  const change = isPinned(size)
+    ? pinnedTo({ where: fitting }, [pin])
+    : { where: fitting, moves: moves.slice(0, MOVES_MAX), movesId: newId() };
+  // The settings from before a trial would send it back to the lost nodes.
+  const sizing = changedSizing(size, { ...change, trial: undefined });
+  const reason = unfitness(node, sizing.where, [self]);
+  return reason === undefined ? sizing : refuse(`${node.name} ${reason}`);
 }
 
 /** Gives the instances of a pinned service on `from` to `to`, also in the settings that a failed release brings back. */

@@ -176,6 +176,11 @@ export function copiesFolder(): string {
   return join(home(), "copies");
 }
 
+/** The counterpart of `copiesFolder` for services without `[cell.data]`: their backup's lag, and their replaced files. */
+export function uncopiedFolder(): string {
+  return join(home(), "uncopied");
+}
+
 /** The key with which this node signs its values in the DHT. It need not exist. */
 export function dhtKeyFile(): string {
   return join(home(), "keys", "dht.pem");

@@ -39,6 +39,7 @@
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
 export { checkDataDisk, isDataDiskMissing, ownDataDisks } from "./data_disk.ts";
+export { isUnrestored, UNRESTORED_FILE } from "./unrestored_data.ts";
 export { assertDiskAnswers, hungDisks, isHungMountPoint, setHungDisk } from "./hung_disks.ts";
 export { restrictSecretFiles } from "./restrict_secret_files.ts";
 export * from "./service_names/process_ancestry.ts";
@@ -85,6 +86,7 @@ export {
   socketFile,
   stateFile,
   storeSnapshotFile,
+  uncopiedFolder,
   usedServicesDirectory,
   visitMarkFile,
   volumeFolder,

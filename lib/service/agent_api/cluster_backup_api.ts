@@ -17,6 +17,17 @@ export interface ClusterBackupRequest {
   keys: WriterKeys | null;
 }
 
+/** How far the backup of one folder has come, according to the node that has it. */
+export interface FolderProgress {
+  service: string;
+  /** Set for a folder of the machine that the service may write. */
+  hostPath?: string;
+  /** The backup has all its writes from before this time. Null until it has a first state. */
+  completeAt: Date | null;
+  /** A phrase that follows "its backup". */
+  problem: string | null;
+}
+
 /** The state of the cluster's backup. */
 export interface ClusterBackupStatus {
   place: string;
@@ -24,14 +35,17 @@ export interface ClusterBackupStatus {
   node: string;
   /** Null unless that node answers. */
   written: {
-    /** The backup has all changes of that node from before this time. Each service's data has a time of its own. */
+    /** The backup has all changes of the cluster from before this time, with all data. A fault holds it still. */
     completeAt: Date | null;
     /** A phrase that follows "the cluster's backup". */
     problem: string | null;
     /** The services whose data it covers. */
     services: string[];
-    /** One phrase for each thing that it lacks: "the files of web, which has no [cell.data]". */
+    /** One phrase for each thing that it lacks: "the code of web, which has not reached vps". */
     uncovered: string[];
+    data?: (FolderProgress & { node: string })[];
+    /** The host folders and services that the user has excluded. */
+    excluded?: string[];
   } | null;
 }
 
@@ -44,6 +58,10 @@ export interface ClusterBackupApi {
    * place of another backup, and FAILED_PRECONDITION on a node that is no authority.
    */
   startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void>; // @remote
+  /** The host folders that the user has neither included nor excluded, with the services that may write them. */
+  undecidedFolders(): Promise<{ path: string; services: string[] }[]>; // @remote @idempotent
+  /** Records whether the backup is to have a host folder, or may lack another node's own service. */
+  chooseForBackup(pathOrService: string, isIncluded: boolean): Promise<void>; // @remote @idempotent
   /** Leaves the place as it is. */
   stopClusterBackup(): Promise<void>; // @remote @idempotent
 }

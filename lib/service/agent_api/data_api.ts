@@ -65,6 +65,10 @@ export interface NodeDataStatus {
    * that its files are not a complete copy.
    */
   role: "owner" | "former owner" | "follower" | "files" | "none";
+  /** Set for a service without `[cell.data]`. Each of its nodes is the "owner" of its own folder. */
+  isUncopied?: boolean;
+  /** Set while the service does not start here, because a restore has not brought all its data back. */
+  isUnrestored?: boolean;
   /** The highest ownership epoch and the highest fencing token that the node knows for this data. */
   epoch: number;
   fence: number;
@@ -83,7 +87,7 @@ export interface NodeDataStatus {
   filledVolumes?: string[];
 }
 
-/** The agent's methods about data copies. All throw NOT_FOUND for a service without `[cell.data]`. */
+/** The agent's methods about a service's data and its copies. All throw NOT_FOUND for an unknown service. */
 export interface DataApi {
   /** Lists the data that this node owns. Unlike `dataStatus` it reads no folder, so a dashboard may poll it. */
   ownedData(): Promise<DataSummary[]>; // @remote @idempotent
@@ -105,7 +109,9 @@ export interface DataApi {
   holdData(service: string): AsyncGenerator<boolean, void, void>; // @remote
   /**
    * Makes this node's files the authoritative copy of the service's data. `epoch` and `fence` are the highest values
-   * that any reachable node reports in `dataStatus`.
+   * that any reachable node reports in `dataStatus`. A service without `[cell.data]` moves here from its lost nodes.
    */
   takeOverData(service: string, epoch: number, fence: number): Promise<void>; // @remote
+  /** Lets a service that `isUnrestored` start with the files that it has. */
+  acceptUnrestored(service: string): Promise<void>; // @remote @idempotent
 }

@@ -17,7 +17,7 @@ export interface BackupStatus {
   verifiedAt: Date | null;
   /** The backup's problem, as a phrase that follows "its backup". */
   problem: string | null;
-  /** Set if the `problem` is that the place is gone or taken, or has lasted so long that the backup is five minutes behind. */
+  /** Set if the `problem` is that the place is gone or taken, or has lasted so long that the backup is a minute behind. */
   isDown?: boolean;
   /** The id of the key that opens the backup's newest snapshot. Absent until this owner has seen a snapshot. */
   keyId?: string;

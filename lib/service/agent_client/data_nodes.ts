@@ -16,7 +16,7 @@ export interface DataSurvey {
   readonly reach: Reach;
 }
 
-/** Asks all nodes for the status of a service's data. Throws NOT_FOUND for a service without `[cell.data]`. */
+/** Asks all nodes for the status of a service's data. Throws NOT_FOUND for an unknown service. */
 export async function surveyData(service: string): Promise<DataSurvey> {
   await using own = await connectToAgent();
   const kept = await requireKept(own, service);
@@ -44,12 +44,13 @@ export async function surveyData(service: string): Promise<DataSurvey> {
 
 /**
  * Connects to the agent of the node that owns a service's data. For a stopped service, a node holds ownership until the
- * connection is closed. Throws FAILED_PRECONDITION if no node can own the data.
+ * connection is closed. Throws FAILED_PRECONDITION if no node can own the data, or if several have files of their own.
  */
 export async function connectToOwner(service: string): Promise<AgentClient> {
   const { kept, nodes, silent } = await surveyData(service);
   const owner = kept.isStopped ? undefined : nodes.find(({ role }) => role === "owner");
-  const chosen = owner ?? placedOwner(kept);
+  const chosen = (nodes.some(({ isUncopied }) => isUncopied) ? nodeWithFiles(kept) : undefined) ?? owner ??
+    placedOwner(kept);
   if (chosen === undefined) throw new CellError("FAILED_PRECONDITION", noOwnerText(kept, silent));
   const agent = await connectToAgent({ node: chosen.nodeId });
   try {
@@ -73,6 +74,19 @@ export function noOwnerText({ name, problems }: KeptService, silent: DataSurvey[
   if (silent.length === 0) return `no node owns the data of ${name} now${why}`;
   const nodes = nameList(silent.map(({ node }) => node));
   return `no owner of the data of ${name} is reachable from here (no answer from ${nodes}, where it may still run)${why}`;
+}
+
+/** Returns the node with the files of a service without `[cell.data]`, if it has any. */
+function nodeWithFiles({ name, holders }: KeptService): KeptService["holders"][number] | undefined {
+  const withFiles = holders.filter(({ hasData, wanted }) => hasData && wanted > 0);
+  if (withFiles.length <= 1) return withFiles[0];
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${name} has separate files on ${
+      nameList(withFiles.map(({ node }) => node))
+    }. To read those of one node from the ` +
+      `backup: cell data pull PLACE/data/${name}/nodes/NODE FOLDER, or PLACE/data/${name} for its first node`,
+  );
 }
 
 function furthestFirst(one: NodeDataStatus, other: NodeDataStatus): number {

@@ -323,15 +323,15 @@ export const NODE_RULES = {
     severity: "warning",
     fails: "cluster",
     meaning:
-      "New writes are not backed up: the place has vanished, another cluster has taken it over, or the backup is five minutes behind.",
+      "New writes are not backed up: the place has vanished, another cluster has taken it over, or the backup is a minute behind.",
     advice: "`cell status` or `cell data SERVICE` gives the cause. Bring the place back, or name a new one.",
   },
   "backup-incomplete": {
     severity: "warning",
     fails: "cluster",
     meaning:
-      "The newest state of a service's backup lacks files that Cell cannot copy, or has only older versions of them.",
-    advice: "`cell data SERVICE` says why the files are not protected.",
+      "The backup lacks something that you have not excluded: a host folder, code or secrets, or files that Cell cannot copy.",
+    advice: "`cell status` names it, and `cell data SERVICE` says why files are not protected.",
   },
   "dead-letters": {
     severity: "warning",

@@ -3,7 +3,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, holdsWithin, MINUTE, MS, stageSuffix } from "../../../base/mod.ts";
 import type { Fleet } from "../../../fleet/mod.ts";
-import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
+import {
+  assertUserServiceName,
+  copiesFolder,
+  dataDirectory,
+  home,
+  isServiceName,
+  uncopiedFolder,
+} from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
 import type { DataLeases } from "../../copies/mod.ts";
@@ -53,7 +60,8 @@ export async function deleteStageData(
     if (isInUse()) throw refusal("its service was deployed again");
     if (existsSync(join(copiesFolder(), service))) await (await leases.load()).drop(service, END_MS_MAX);
     const { removeTree } = await import("../../../data/changes/mod.ts");
-    for (const folder of [dataDirectory(), copiesFolder(), join(home(), "mounts"), join(home(), "disposable")]) {
+    const records = [join(home(), "mounts"), join(home(), "disposable")];
+    for (const folder of [dataDirectory(), copiesFolder(), uncopiedFolder(), ...records]) {
       await removeTree(join(folder, service));
     }
   });

@@ -2,3 +2,4 @@
 export { ClusterKey, sealPiece, secretOfFolder } from "./keys.ts";
 export { dataFolder, Place, type PlaceAccess } from "./place.ts";
 export * from "./state.ts";
+export * from "./uncopied_folders.ts";

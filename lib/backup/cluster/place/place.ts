@@ -19,6 +19,8 @@ const GENERATION_NAME = /^generations\/(\d{1,9})-([0-9a-f]{8})-[0-9a-f]{8}$/;
 const DATA_PARTS = ["chunks", "segments", "tables", "verified", "probes", "secrets", "adoptions", "generations"];
 /** In each of those folders, a name begins with a number or a hash. */
 const DATA_OBJECT_NAME = /^[a-z]+\/[0-9a-f]+[-/]/;
+/** The same below the folders of `uncopied_folders.ts`. */
+const NODE_OBJECT_NAME = /^nodes\/[^/]+\/(?:hosts\/[0-9a-f]+\/)?[a-z]+\/[0-9a-f]+[-/]/;
 /** How long a check of the generation counts for further writes. S3 bills each check. */
 const CHECKED_MS = 5 * SECOND;
 /** A full disk still takes an empty file. */
@@ -147,6 +149,9 @@ export class Place {
     const key = await BackupKey.derive(secretOfFolder(this.access.keys, folder));
     const storage = this.storageOf(folder);
     if (await hasOtherKey(new Repository(this.access.place, storage, key, "place"))) return;
+    for (const { name } of await Array.fromAsync(storage.list("nodes"))) {
+      if (NODE_OBJECT_NAME.test(name)) await storage.remove(name);
+    }
     for (const part of DATA_PARTS) {
       for (const { name } of await Array.fromAsync(storage.list(part))) {
         if (DATA_OBJECT_NAME.test(name)) await storage.remove(name);

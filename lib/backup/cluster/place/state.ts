@@ -15,10 +15,14 @@ const STATE_NAME = /^states\/(\d{1,9})-(\d{1,15})-(\d{1,15})-([0-9a-f]{8})$/;
 /** A service in a state. */
 export interface SavedService {
   readonly name: string;
-  /** The backup that has its data: this one, its own `backup`, or none for a service without `[cell.data]`. */
+  /** The backup that has its data: this one, its own `backup`, or none for a service without data. */
   readonly backup: "cluster" | "own" | "none";
   /** Whether the writer had a copy of its data. */
   readonly hasCopy: boolean;
+  /** The names of the nodes with a folder of it, if it has no `[cell.data]`. */
+  readonly nodes?: readonly string[];
+  /** The included host folders that it may write. */
+  readonly hostFolders?: readonly { readonly node: string; readonly path: string }[];
   /** The hashes of its current release; absent if it was removed. */
   readonly release?: { readonly package: string; readonly settings: string | null };
   /** Set if only its files are left. */

@@ -6,7 +6,13 @@
  */
 export { printAnswer, resultIn } from "../child_answer.ts";
 export type { RestoreRequest } from "./backup_reader.ts";
-export type { PlannedService, RestorePlan } from "../restore_plan.ts";
+export * from "../restore_plan.ts";
 export { readRestoreRecord, restoreRecordFile } from "../restore_record.ts";
-export { forgetDownloads, type PlannedRestore, planRestore, restoreCluster } from "./restore_cluster.ts";
-export { hostFoldersOf } from "../host_folders.ts";
+export { drillFolderOf } from "./stored_service.ts";
+export {
+  downloadRestore,
+  forgetDownloads,
+  type PlannedRestore,
+  planRestore,
+  restoreCluster,
+} from "./restore_cluster.ts";

@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { CellError, HOUR, nameList, orElse, toCellError } from "../../../base/mod.ts";
 import { removeTree } from "../../../data/changes/mod.ts";
@@ -9,7 +9,8 @@ import type { Place } from "../place/mod.ts";
 import { writeSettings } from "../settings_file.ts";
 import { BackupReader, type RestoreRequest } from "./backup_reader.ts";
 import { keepMachineAddresses } from "./node_addresses.ts";
-import type { PlannedService, RestorePlan } from "../restore_plan.ts";
+import type { StoredService } from "./stored_service.ts";
+import type { PlannedFolder, PlannedService, RestorePlan } from "../restore_plan.ts";
 import { readRestoreRecord, writeRestoreRecord } from "../restore_record.ts";
 import { writeRestoredTimes } from "../restored_data.ts";
 
@@ -28,12 +29,6 @@ export interface PlannedRestore {
   readonly replaced: readonly string[];
 }
 
-interface Download {
-  readonly service: PlannedService;
-  readonly path: string;
-  readonly epoch: number;
-}
-
 /** Finds out what a restore would bring. It only reads the place. Throws FAILED_PRECONDITION while services run. */
 export function planRestore(request: RestoreRequest): Promise<PlannedRestore> {
   return attempt(request, async () => {
@@ -43,17 +38,35 @@ export function planRestore(request: RestoreRequest): Promise<PlannedRestore> {
       return { plan: record.plan, isInPlace: true, replaced: [] };
     }
     assertNoServices();
-    const reader = await BackupReader.open(request, downloadsFolder());
-    const preview = join(downloadsFolder(), "preview");
-    await removeTree(preview);
-    mkdirSync(preview, 0o700);
-    try {
-      await reader.unpackNode(preview);
-      return { plan: await reader.plan(preview, false), isInPlace: false, replaced: deployedHere() };
-    } finally {
-      await removeTree(preview);
-    }
+    return {
+      plan: await preview(request, (service) => service.describe()),
+      isInPlace: false,
+      replaced: deployedHere(),
+    };
   });
+}
+
+/** Downloads all that `restoreCluster` needs while the agent may still run. Only this shows which states are damaged. */
+export function downloadRestore(request: RestoreRequest): Promise<RestorePlan> {
+  return attempt(request, () => preview(request, (service) => service.download()));
+}
+
+async function preview(
+  request: RestoreRequest,
+  read: (service: StoredService) => Promise<PlannedService>,
+): Promise<RestorePlan> {
+  const reader = await BackupReader.open(request, downloadsFolder());
+  const stage = join(downloadsFolder(), "preview");
+  await removeTree(stage);
+  mkdirSync(stage, 0o700);
+  try {
+    await reader.unpackNode(stage);
+    const services: PlannedService[] = [];
+    for (const service of reader.services(stage, false)) services.push(await read(service));
+    return reader.plan(stage, services);
+  } finally {
+    await removeTree(stage);
+  }
 }
 
 /**
@@ -65,22 +78,28 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
     const reader = await BackupReader.open(request, downloadsFolder());
     const plan = await restoreStaged(async (stage) => {
       await reader.unpackNode(stage);
-      const plan = await reader.plan(stage, isDrill);
-      const downloads: Download[] = [];
-      for (const service of plan.services.filter(({ isDownloaded }) => isDownloaded)) {
-        downloads.push({ service, ...await reader.downloadData(service) });
+      const downloads = new Map<PlannedService, StoredService>();
+      for (const service of reader.services(stage, isDrill)) {
+        const planned = await service.download();
+        downloads.set(request.refusesEarlier ? withoutEarlierStates(planned) : planned, service);
       }
-      const isAlone = isDrill || plan.members.length === 0;
-      const takeovers = downloads.filter(({ service }) => isAlone && !service.isRemoved)
-        .map(({ service, epoch }) => ({ service: service.name, epoch }));
-      writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers }, stage);
+      const found = reader.plan(stage, [...downloads.keys()]);
+      const isAlone = isDrill || found.members.length === 0;
+      const copied = found.services.filter(({ hasData, dataAtMs }) => hasData && dataAtMs !== null);
+      const takeovers = await Promise.all(
+        copied.filter(({ isRemoved }) => isAlone && !isRemoved)
+          .map(async (service) => ({ service: service.name, epoch: await downloads.get(service)!.lastEpoch() })),
+      );
       // With --at, the backup may have later states than the restored ones.
-      if (!isAlone && request.atMs === null) writeRestoredTimes(downloads.map(({ service }) => service), stage);
+      if (!isAlone && request.atMs === null) writeRestoredTimes(copied, stage);
       keepMachineAddresses(stage);
       if (isDrill) rmSync(join(stage, relative(home(), notifyFile())), { force: true });
-      else writeSettings({ ...reader.place.knownAccess, generation: await takePlace(reader.place) }, stage);
+      const plan = { ...found, ...isDrill ? {} : await takePlace(reader.place, downloads, stage) };
+      writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers }, stage);
       // A failure deletes the stage, so the data moves there last.
-      moveData(downloads, stage);
+      mkdirSync(join(stage, "data"), { recursive: true, mode: 0o700 });
+      for (const service of plan.services) await downloads.get(service)!.moveIntoPlace(service);
+      syncPath(join(stage, "data"));
       return plan;
     });
     await removeTree(downloadsFolder());
@@ -93,19 +112,27 @@ export function forgetDownloads(): Promise<void> {
   return removeTree(join(home(), DOWNLOADS));
 }
 
-function takePlace(place: Place): Promise<string> {
-  return place.beginGeneration().catch((error: unknown) => {
-    const advice =
-      "A restore has to write the place, to take it from the old machine. Allow that, or restore from a copy";
-    throw new CellError("FAILED_PRECONDITION", `${toCellError(error).message.replace(/\.$/, "")}. ${advice}`);
-  });
+/** Makes the restored node the place's writer. A place that can only be read costs the backup, and not the restore. */
+async function takePlace(
+  place: Place,
+  downloads: ReadonlyMap<PlannedService, StoredService>,
+  stage: string,
+): Promise<Pick<RestorePlan, "writeProblem">> {
+  let generation: string;
+  try {
+    generation = await place.beginGeneration();
+  } catch (error) {
+    return { writeProblem: toCellError(error).message };
+  }
+  writeSettings({ ...place.knownAccess, generation }, stage);
+  for (const [planned, service] of downloads) await service.distrustDamaged(planned);
+  return {};
 }
 
-function moveData(downloads: readonly Download[], stage: string): void {
-  const data = join(stage, "data");
-  mkdirSync(data, { recursive: true, mode: 0o700 });
-  for (const { service, path } of downloads) renameSync(path, join(data, service.name));
-  syncPath(data);
+function withoutEarlierStates(service: PlannedService): PlannedService {
+  const refused = <Folder extends PlannedFolder>(folder: Folder): Folder =>
+    folder.isDamaged ? { ...folder, dataAtMs: null } : folder;
+  return { ...refused(service), hostFolders: (service.hostFolders ?? []).map(refused) };
 }
 
 /** A damaged `state.db` is a reason for a restore, and no obstacle. */

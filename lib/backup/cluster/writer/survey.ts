@@ -1,20 +1,22 @@
 /** Collects the facts of a state from the agent, and names what the backup lacks. */
 import { join } from "node:path";
-import { orElse, setBounded } from "../../../base/mod.ts";
+import { compareText, nameList, orElse, setBounded } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { home, isServiceName } from "../../../host/home/mod.ts";
 import {
   BACKUP_KEY_SECRET,
   claimedHosts,
   dataSettings,
+  hostFoldersOf,
   packageManifest,
   programSettings,
 } from "../../../package/mod.ts";
+import { shellText } from "../../../schema/json/mod.ts";
 import type { Member } from "../../../service/agent_api/mod.ts";
 import { STORE } from "../../../store/client/mod.ts";
 import { blobsOf } from "../../home/mod.ts";
 import { neededReleases } from "../../../state/mod.ts";
-import { hostFoldersOf } from "../host_folders.ts";
+import { choiceOf } from "../choices.ts";
 import type { ClusterFacts, SavedService } from "../place/mod.ts";
 import { type Collector, hasPackage } from "./collector.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
@@ -28,6 +30,12 @@ const REMEMBERED_PACKAGES_MAX = 2000;
 /** The cluster as the writer sees it. */
 export interface Survey {
   readonly facts: ClusterFacts;
+  /** The part of `facts.uncovered` that does not arrive by itself. */
+  readonly omissions: readonly string[];
+  /** See `ClusterBackupApi.undecidedFolders`. */
+  readonly undecided: { path: string; services: string[] }[];
+  /** See `ClusterBackupStatus.excluded`. */
+  readonly excluded: string[];
   readonly home: HomeFacts;
   /** The digests of the blobs that this node has of the current images. */
   readonly blobs: readonly string[];
@@ -59,7 +67,11 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
   const deployed = store.services();
   const keptReleases: readonly Release[] = fleet.releaseArtifacts() ?? [];
   const own = deployed.flatMap(({ name, releases }) =>
-    releases.slice(-1).map((release) => ({ service: name, package: release.package, settings: release.marks.sealed }))
+    releases.slice(-1).filter(({ marks }) => marks.origin?.lent === undefined).map((release) => ({
+      service: name,
+      package: release.package,
+      settings: release.marks.sealed,
+    }))
   );
   const names = [...new Set([...keptReleases, ...own].map(({ service }) => service))].sort();
   const current = names.flatMap((name): Release | [] =>
@@ -71,6 +83,28 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
   const releases = current.map(({ service, package: sha256, settings }) => [service, sha256, settings]);
   const ofUser = current.filter(({ service }) => !ROLES.includes(service));
   const awaited = ofUser.flatMap((release) => collector?.omissionsOf(release) ?? []);
+  const writers = Map.groupBy(
+    ofUser.flatMap(({ service, package: sha256 }) =>
+      factsOf(sha256)?.hostFolders.map((path) => ({ path, service })) ?? []
+    ),
+    ({ path }) => path,
+  );
+  const undecided = [...writers].filter(([path]) => choiceOf(fleet, path) === undefined)
+    .map(([path, all]) => ({ path, services: all.map(({ service }) => service) }));
+  const elsewhere = (fleet.view?.deployedElsewhere() ?? []).filter(({ service }) => !ROLES.includes(service));
+  const excluded = [...new Set([...writers.keys(), ...elsewhere.map(({ service }) => service)])]
+    .filter((what) => choiceOf(fleet, what) === false).sort();
+  const omissions = [
+    ...ofUser.filter(({ package: sha256 }) => hasPackage(sha256) && factsOf(sha256) === undefined)
+      .map(({ service }) => `the data of ${service}, whose package is unreadable`),
+    ...undecided.map(({ path, services }) =>
+      `the host folder ${path} of ${nameList(services)}. Run cell backup --include ${shellText(path)}, or --exclude`
+    ),
+    // A restore brings back no other node, and so none of the services that only its own state has.
+    ...elsewhere.filter(({ service }) => !excluded.includes(service)).map(({ service, node }) =>
+      `${service}, which is ${node.name}'s own. Save that node in a file, and run cell backup --exclude ${service}`
+    ).sort(),
+  ];
   const facts = {
     cluster: (await cluster.identity()).node.clusterId,
     node: cluster.name,
@@ -80,16 +114,14 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
       ...removedServices(node, names),
     ],
     hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
-    uncovered: [
-      ...collector?.store.omissions() ?? [],
-      ...awaited,
-      ...ofUser.flatMap((release) => omissionsOf(node, release)),
-      ...deployedElsewhere(node),
-    ],
+    uncovered: [...collector?.store.omissions() ?? [], ...awaited, ...omissions],
     releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
   };
   return {
     facts,
+    omissions,
+    undecided,
+    excluded,
     home: { records, current: stored(current), earlier: stored(earlier) },
     blobs: current.flatMap((release) => blobsOf(release.package, "all")),
     collectedAtMs: awaited.length > 0 ? undefined : collector?.store.completeAtMs,
@@ -116,36 +148,38 @@ function otherMembers(cluster: Cluster, members: readonly Member[]): string[] {
 }
 
 /** `cell rm` leaves a service's files for its next deploy, so a restore does too. */
-function removedServices({ hasData }: SurveyedNode, deployed: readonly string[]): SavedService[] {
+function removedServices({ cluster, hasData, hasCopy }: SurveyedNode, deployed: readonly string[]): SavedService[] {
   return namesIfReadable(join(home(), "data")).sort()
     .filter((name) => isServiceName(name) && !deployed.includes(name) && !ROLES.includes(name) && hasData(name))
-    .map((name) => ({ name, backup: "cluster", hasCopy: true, isRemoved: true }));
+    .map((name) => ({
+      name,
+      backup: "cluster",
+      hasCopy: true,
+      isRemoved: true,
+      ...!hasCopy(name) && { nodes: [cluster.name] },
+    }));
 }
 
-function savedService({ hasCopy }: SurveyedNode, { service, package: sha256, settings }: Release): SavedService {
-  const release = { package: sha256, settings: settings ?? null };
-  return { name: service, backup: factsOf(sha256)?.backup ?? "none", hasCopy: hasCopy(service), release };
-}
-
-/** Names the services that only another node's own state has. A restore brings back no other node. */
-function deployedElsewhere({ fleet }: SurveyedNode): string[] {
-  return (fleet.view?.deployedElsewhere() ?? []).filter(({ service }) => !ROLES.includes(service))
-    .map(({ service, node }) => `${service}, which was deployed to ${node.name} alone`).sort();
-}
-
-/** Names the files of a service that no backup of the cluster covers. */
-function omissionsOf(
-  { fleet, hasData }: SurveyedNode,
-  { service, package: sha256 }: Release,
-): string[] {
-  const plan = fleet.plan(service);
-  const facts = factsOf(sha256);
-  if (facts === undefined) return hasPackage(sha256) ? [`the data of ${service}, whose package is unreadable`] : [];
-  const hasFiles = plan ? plan.reports.values().some(({ status }) => status.hasData) : hasData(service);
-  return [
-    ...facts.backup === "none" && hasFiles ? [`the files of ${service}, which has no [cell.data]`] : [],
-    ...facts.hostFolders.map((path) => `the host folder ${path} of ${service}`),
-  ];
+function savedService(node: SurveyedNode, { service: name, package: sha256, settings }: Release): SavedService {
+  const { cluster, fleet } = node;
+  const { backup = "none", hostFolders: paths = [] } = factsOf(sha256) ?? {};
+  const reports = fleet.plan(name)?.reports.values().filter(({ status }) => status.isHeld).toArray();
+  // A node's own service has no reports.
+  const holders = reports?.map(({ node, status }) => ({ node: node.name, hasData: status.hasData })) ??
+    [{ node: cluster.name, hasData: node.hasData(name) }];
+  holders.sort((one, other) => compareText(one.node, other.node));
+  const nodes = backup === "none" ? holders.filter(({ hasData }) => hasData).map(({ node }) => node) : [];
+  const hostFolders = paths.filter((path) => choiceOf(fleet, path))
+    .flatMap((path) => holders.map(({ node }) => ({ node, path })));
+  const hasNeverRun = fleet.plan(name)?.size.isStopped && !reports!.some(({ status }) => status.copy !== undefined);
+  return {
+    name,
+    backup: nodes.length > 0 ? "cluster" : backup === "cluster" && hasNeverRun ? "none" : backup,
+    hasCopy: node.hasCopy(name),
+    ...nodes.length > 0 && { nodes },
+    ...hostFolders.length > 0 && { hostFolders },
+    release: { package: sha256, settings: settings ?? null },
+  };
 }
 
 /** Undefined if this node cannot read the package. */

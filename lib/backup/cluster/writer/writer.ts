@@ -15,7 +15,7 @@ const FLUSH_MS_MAX = 3 * SECOND;
 /** A check of the place that takes longer counts as failed, as on a NAS that is away. */
 const CHECK_MS_MAX = MINUTE;
 /** A backup that has failed for so long counts as down. */
-const DOWN_MS = 5 * MINUTE;
+const DOWN_MS = MINUTE;
 
 /** The dependencies of a `BackupWriter`. */
 export interface WriterOptions {
@@ -31,7 +31,9 @@ export interface WriterOptions {
 export class BackupWriter implements Disposable {
   /** The place has all changes of the cluster from before this time. */
   completeAtMs: number | undefined;
-  /** The same for the home alone. */
+  /** Whether the place has lost the newest state, and has no new one yet. */
+  hasLostState = false;
+  /** The same as `completeAtMs` for the home alone. */
   #uploadedAtMs = 0;
   readonly #closed = new AbortController();
   readonly #upload = new Job(LOOK_MS, 2 * MINUTE, () => this.#uploadChanges());
@@ -107,6 +109,7 @@ export class BackupWriter implements Disposable {
     await place.assertOwn();
     if (state === undefined || await place.cluster.storage.has(state) || state !== this.#state) return;
     this.#state = this.completeAtMs = undefined;
+    this.hasLostState = true;
     this.#dueMs.verification = 0;
     this.#damagedAtMs = performance.now();
   }
@@ -130,6 +133,7 @@ export class BackupWriter implements Disposable {
       if (prunes && state !== this.#state) this.#dueMs.pruning = nowMs + HOUR;
       if (wasDamaged) this.#damagedAtMs = nowMs;
       this.#state = state;
+      this.hasLostState = false;
       this.#stored = { node: stamps.node, busy: readsBusyParts ? stamps.busy : this.#stored.busy };
     }
     if (stamps.busy !== this.#stored.busy) return;

@@ -1,0 +1,46 @@
+/** The part of `cell data takeover` that chooses no copy: for a service without `[cell.data]`, and after a restore. */
+import { nameList, UsageError } from "../../lib/base/mod.ts";
+import { attribute, settleKept } from "../../lib/deploy/rollout/mod.ts";
+import { connectToAgent, requireKept } from "../../lib/service/agent_client/mod.ts";
+import { asksForJson } from "../command/json_option.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
+import { confirm } from "../terminal/confirm.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+
+/** Starts a service with the files of this node. Returns false if the copies of `[cell.data]` still need a takeover. */
+export async function takeOverHere(service: string, from: string | undefined, yes: true | undefined): Promise<boolean> {
+  await using agent = await connectToAgent();
+  // The survey of the copies reports a node that cannot read its own.
+  const status = await agent.dataStatus(service).catch(() => undefined);
+  if (!status?.isUncopied && !status?.isUnrestored) return false;
+  const { node, role, isUncopied, isUnrestored } = status;
+  if (isUncopied && from !== undefined && from !== node) {
+    throw new UsageError(`${service} has no [cell.data], and so no copies. Run the command on ${from}`);
+  }
+  if (isUnrestored) {
+    await confirm(`The restore has not brought all data of ${service} back. It will start WITHOUT THAT DATA.`, yes);
+    await agent.acceptUnrestored(service);
+    if (!isUncopied && role !== "owner") return false;
+  }
+  if (role !== "owner") {
+    const { holders } = await requireKept(agent, service);
+    const lost = nameList(holders.filter((one) => one.node !== node).map((one) => one.node)) || "its former nodes";
+    const files = role === "files"
+      ? "with the files here"
+      : holders.some(({ hasData }) => hasData)
+      ? "WITHOUT ITS DATA"
+      : "";
+    await confirm(
+      `${[service, "will leave", lost, "and run on", node, files].join(" ").trim()}.\n` +
+        `It loses the conditions of --where that ${node} does not meet. Files that only ${lost} has stay there.`,
+      yes,
+    );
+    await agent.takeOverData(service, 0, 0);
+    await attribute(printingContext(agent), { service });
+    await settleKept(printingContext(agent), service);
+  }
+  if (asksForJson()) await printJson({ service, owner: node });
+  say(`${service}: ${node} has the service`);
+  return true;
+}

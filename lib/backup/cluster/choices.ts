@@ -1,0 +1,27 @@
+/** The records of the user's answers about the things that the backup has only on request, such as a NAS. */
+import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
+
+const BACKUP_CHOICE: ExtensionType = { name: "backup-choice", version: 1, signers: "managers" };
+const INCLUDED = 1;
+const EXCLUDED = 2;
+
+/** Whether the user has included a host folder. False if it, or a service, is excluded; undefined without an answer. */
+export function choiceOf(fleet: Fleet, pathOrService: string): boolean | undefined {
+  const key = keyOf(pathOrService);
+  const record = fleet.view?.extensions.read(BACKUP_CHOICE).findLast(({ body }) => body.key === key);
+  return record && record.body.payload[0] === INCLUDED;
+}
+
+/** Records an answer for all nodes. Resolves when it is on disk. */
+export async function choose(fleet: Fleet, pathOrService: string, isIncluded: boolean): Promise<void> {
+  const { view } = await fleet.opened("choosing what the backup has");
+  // An unchanged payload would keep its time, and so lose against another node's answer in between.
+  const payload = Uint8Array.of(isIncluded ? INCLUDED : EXCLUDED, ...Buffer.from(String(Date.now())));
+  view.extensions.write(BACKUP_CHOICE, keyOf(pathOrService), payload);
+  await fleet.flushed();
+}
+
+/** A path may be too long for a record. */
+function keyOf(pathOrService: string): string {
+  return Bun.SHA256.hash(pathOrService.replace(/(?<=.)\/+$/, ""), "hex");
+}
