@@ -72,3 +72,11 @@ export function filesIn(folder: string): Map<string, string> {
     }),
   );
 }
+
+/** Runs the commands that a restore has printed for members that never return. */
+export async function runStepsIfLost(node: ClusterNode, { left }: RestoreReport): Promise<void> {
+  const steps = left.find((step) => step.includes(" will never return: "))!.split(" will never return: ")[1]!;
+  for (const args of steps.split("; ").map((step) => step.split(" ").slice(1))) {
+    await node.ok(args[0] === "data" ? [...args, "--yes"] : args);
+  }
+}

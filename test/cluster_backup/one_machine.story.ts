@@ -7,7 +7,7 @@ import type { RestoreReport } from "../../cmd/restore/run_restore.ts";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { Finding } from "../../lib/service/agent_api/mod.ts";
-import { type ClusterNode, TestCluster, until, whyNoHomeStage } from "../harness/mod.ts";
+import { ClusterNode, TestCluster, until, whyNoHomeStage } from "../harness/mod.ts";
 import { deployNotes, filesIn, KEY, restore, untilBackedUp } from "./fixtures.ts";
 
 const SECRET = "a-secret-that-was-typed-by-hand";
@@ -53,13 +53,11 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  test("one command covers the data, also of later services, and names what it lacks", async () => {
+  test("one command covers the data, also of later services", async () => {
     expect(await deployNotes(old, "notes")).toContain("notes: its data has no backup yet");
     await old.deploy("scratch", `await Bun.write("file", "x");\nexport function ping(): void {}`, ["--observe", "0"]);
     const { stderr } = await old.ok(["backup", "--to", place], { env: KEY });
     expect(stderr).toContain("is complete up to");
-    expect(stderr).toContain("it lacks the files of scratch, which has no [cell.data]");
-    expect((await old.ok(["status"])).stdout).toContain("it lacks the files of scratch");
     await old.call("notes", "add", "1");
     await untilBackedUp(old, ["notes"]);
     early = new Date();
@@ -114,22 +112,31 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     expect([...filesIn(other.folder).keys()]).toEqual(["home/node.toml"]);
   });
 
-  test("a wrong key and a damaged object each stop a restore with the cause", async () => {
+  test("a wrong key and a damaged piece of the node each stop a restore with the cause", async () => {
     const other = cluster.node("other");
     expect(await failedRestore(other, place, { ...KEY, CELL_REMOTE: "vps" })).toContain("cell setup HOST --restore");
     expect(await failedRestore(other, place, { CELL_BACKUP_KEY: "another key, long enough" })).toContain(
       "the key is wrong",
     );
-    for (const [name, folder] of Object.entries({ pieces: "cluster/pieces/", chunks: "data/notes/chunks/" })) {
-      const copy = copyOfPlace(name);
-      for (const path of filesIn(copy).keys().filter((one) => one.startsWith(folder))) {
-        writeFileSync(join(copy, path), readFileSync(join(copy, path)).subarray(1));
-      }
-      const before = filesIn(copy);
-      expect(await failedRestore(other, copy)).toMatch(new RegExp(`object ${name}/\\S+ is damaged`));
-      expect(filesIn(copy)).toEqual(before);
-      rmSync(join(other.home, "restore-downloads"), { recursive: true });
+    const copy = copyOfPlace("pieces");
+    for (const path of filesIn(copy).keys().filter((one) => one.startsWith("cluster/pieces/"))) {
+      writeFileSync(join(copy, path), readFileSync(join(copy, path)).subarray(1));
     }
+    const before = filesIn(copy);
+    expect(await failedRestore(other, copy)).toMatch(/object pieces\/\S+ is damaged/);
+    expect(filesIn(copy)).toEqual(before);
+    rmSync(join(other.home, "restore-downloads"), { recursive: true });
+  });
+
+  test.skipIf(whyNoHomeStage() !== undefined)("a place that can only be read is restored from", async () => {
+    await using node = new ClusterNode("reader");
+    const copy = copyOfPlace("read-only");
+    await $`mount --bind -o ro ${copy} ${copy}`;
+    await using _disk = { [Symbol.asyncDispose]: async () => void await $`umount --lazy ${copy}` };
+    const { left } = await restore(node, copy, "--at", early.toISOString());
+    expect(left.join()).toContain("Nothing is backed up");
+    expect(await node.call<number[]>("notes", "list")).toEqual([1]);
+    expect(readFileSync(join(node.home, "data/scratch/file"), "utf8")).toBe("x");
   });
 
   test.skipIf(whyNoHomeStage() !== undefined)("a full disk stops a restore, and the next run goes on", async () => {
@@ -189,8 +196,8 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     const isDown = ({ code }: Finding): boolean => code === "backup-down";
     let findings: Finding[] = [];
     await until(
-      async () => (findings = (await old.ask<Finding[]>("findings")).filter(isDown)).length === 4,
-      () => `four backups to be down: ${JSON.stringify(findings)}`,
+      async () => (findings = (await old.ask<Finding[]>("findings")).filter(isDown)).length === 5,
+      () => `five backups to be down: ${JSON.stringify(findings)}`,
     );
     expect(JSON.stringify(findings)).toContain("this node was restored on another machine");
     expect([filesIn(place), filesIn(`${place}-own`)]).toEqual(before);

@@ -9,7 +9,7 @@ import type { ClusterBackupStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { busyboxImage } from "../images/kit/mod.ts";
-import { deployNotes, filesIn, KEY, restore, untilBackedUp } from "./fixtures.ts";
+import { deployNotes, filesIn, KEY, restore, runStepsIfLost, untilBackedUp } from "./fixtures.ts";
 
 const ON_BOARD = ["--keep", "1", "--where", "node=board"];
 
@@ -58,20 +58,15 @@ test.skipIf(lacksTools("bwrap", "busybox"))(
 
     await Promise.all([vps.kill(), board.kill()]);
     await $`find ${vps.home} -mindepth 1 -not -name node.toml -delete`;
-    const { left, services } = await restore(vps, place);
-    expect(services).toContainEqual(expect.objectContaining({ name: "lamp", state: "waits" }));
-    const steps = left.find((step) => step.startsWith("Only if board will never return: "))!.split(": ")[1]!;
-    await vps.ok(["members", "remove", "board"]);
-    await using next = new ClusterNode("board");
-    await next.ok(["join", await vps.token()]);
-    for (const step of steps.split("; ")) {
-      const args = step.split(" ").slice(1);
-      await vps.ok(args[0] === "data" ? [...args, "--yes"] : args);
-    }
+    const report = await restore(vps, place);
+    expect(report.services).toContainEqual(expect.objectContaining({ name: "lamp", state: "waits" }));
+    await runStepsIfLost(vps, report);
     expect((await vps.ok(["kv", "get", "colour"])).stdout).toContain("blue");
-    for (const service of ["notes", "box"]) await vps.ok(["wait", "up", service]);
+    for (const service of ["notes", "box", "lamp"]) await vps.ok(["wait", "up", service]);
     expect(await vps.call<number[]>("notes", "list")).toEqual([1]);
     expect(await vps.call<string>("notes", "environment")).toContain("marlin");
+    await untilBackedUp(vps, ["notes"]);
+    await vps.ok(["health", "--all"]);
   },
   8 * MINUTE,
 );

@@ -19,7 +19,7 @@ export {
   TRANSLATED_VPS_ADDRESS,
   VPS_IPV6_ADDRESS,
 } from "./home_network.ts";
-export { HomeStage, type HomeStageOptions, whyNoHomeStage } from "./home_stage.ts";
+export { asNormalUser, HomeStage, type HomeStageOptions, whyNoHomeStage } from "./home_stage.ts";
 export { whyNoLan, whyNoRouter } from "./network_namespaces.ts";
 export { Running } from "./running_process.ts";
 export { type Finished } from "./run_to_end.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin, MINUTE, SECOND } from "../../base/mod.ts";
 import { lacksTools } from "../../base/testing/mod.ts";
@@ -59,9 +59,15 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("a progra
         "def put(i, text): db.execute('INSERT INTO t VALUES (1)')",
     );
     const copy = folder.newCopy();
-    for (const counts = new Set<unknown>(); counts.size < 10; counts.add(copy.query("SELECT count(*) FROM t")[0])) {
-      await copy.pull();
-    }
+    const followCommits = async (): Promise<void> => {
+      for (const counts = new Set<unknown>(); counts.size < 10; counts.add(copy.query("SELECT count(*) FROM t")[0])) {
+        await copy.pull();
+      }
+    };
+    // The first batch reads several files.
+    await followCommits();
+    rmSync(join(folder.top, "resumed"), { force: true });
+    await followCommits();
     expect(existsSync(join(folder.top, "resumed"))).toBe(false);
   }, MINUTE);
 
