@@ -1,5 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { counted, formatSize, UsageError } from "../../lib/base/mod.ts";
+import { storedPublicKey } from "../../lib/backup/cluster/mod.ts";
 import { writeBackup } from "../../lib/backup/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
@@ -7,7 +8,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { remoteSession } from "../remote/current_session.ts";
 import { fetchBackup } from "../remote/backup_transfer.ts";
 import { collect } from "../options/repeatable.ts";
-import { ENV_FILE } from "../restore/place_options.ts";
+import { ENV_FILE, givenKey } from "../restore/place_options.ts";
 
 /** `cell backup` */
 export function command(): AnyCommand {
@@ -19,7 +20,7 @@ export function command(): AnyCommand {
       ["cell backup --keys pi.backup", "this node, with its identity"],
     ],
     notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
-      "The command names each service that may not start from it, and exits with 0.",
+      "Without it, the secrets are sealed for CELL_BACKUP_KEY, or else for the key of --to.",
   })
     .argument("[file]", "a new file, or a backup that is to be replaced")
     .addOption(
@@ -41,9 +42,16 @@ export function command(): AnyCommand {
       if (file === undefined) return command.error("error: missing required argument 'file'");
       if (isOfCluster || envFile !== undefined) throw new UsageError("give either FILE, or --to with --env-file");
       const remote = remoteSession()?.client;
-      const written = await (remote ? fetchBackup(remote, file, options) : writeBackup(file, options));
-      for (const warning of written.warnings) say(`warn: ${warning}`);
-      if (json) return await printJson(written);
+      const publicKey = options.keys ? undefined : (await givenKey())?.publicKey;
+      const written = await (remote
+        ? fetchBackup(remote, file, { ...options, publicKey })
+        : writeBackup(file, { ...options, publicKey: publicKey ?? storedPublicKey() }));
+      for (const warning of written.warnings) {
+        say(`warn: ${warning}`);
+      }
+      if (json) {
+        return await printJson(written);
+      }
       say(`${written.file}: ${counted(written.services.length, "service")}, ${formatSize(written.bytes)}`);
     });
 }

@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import { restoreBackup } from "../../lib/backup/home/mod.ts";
-import { counted, nameList, UsageError } from "../../lib/base/mod.ts";
+import { CellError, counted, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { ENV_FILE } from "../restore/place_options.ts";
+import { ENV_FILE, givenKey } from "../restore/place_options.ts";
 import { TIME_FORMS } from "../options/time.ts";
 import { isRestorePlace } from "../remote/placement.ts";
 
@@ -33,13 +33,20 @@ export function command(): AnyCommand {
         const { restorePlace } = await import("./restore_place.ts");
         return await restorePlace(/^s3:/i.test(file) ? file : resolve(file), options);
       }
-      const { json, yes: _, ...ofPlace } = options;
+      const { json, yes, ...ofPlace } = options;
       if (Object.keys(ofPlace).length > 0) {
         throw new UsageError(
           `there is no folder ${file}. Mount its disk, or name the backup's s3://BUCKET/PREFIX`,
         );
       }
-      const { kept, copied, eventsSetAside, ...restored } = await restoreBackup(file);
+      const { kept, copied, eventsSetAside, ...restored } = await restoreBackup(file, async () => {
+        const key = await givenKey(!yes);
+        if (key !== undefined || yes) return key;
+        throw new CellError(
+          "FAILED_PRECONDITION",
+          "its secrets are sealed. Give its key as CELL_BACKUP_KEY, or add --yes to restore all but the secrets",
+        );
+      });
       warn(restored.warnings);
       if (eventsSetAside > 0) {
         warn([

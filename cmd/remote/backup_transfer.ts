@@ -1,6 +1,7 @@
 /** The client side and the server side of `cell backup --remote`. */
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { storedPublicKey } from "../../lib/backup/cluster/mod.ts";
 import { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } from "../../lib/backup/home/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { cacheDirectory } from "../../lib/host/home/mod.ts";
@@ -13,7 +14,10 @@ import type { BackupPiece } from "./protocol.ts";
 export async function* sendBackup(options: BackupOptions): AsyncGenerator<BackupPiece> {
   const folder = mkdtempSync(join(cacheDirectory(), "backup-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const { file, services, warnings } = await writeBackup(join(folder, "backup"), options);
+  const { file, services, warnings } = await writeBackup(join(folder, "backup"), {
+    ...options,
+    publicKey: options.publicKey ?? storedPublicKey(),
+  });
   for await (const bytes of Bun.file(file).stream()) yield { bytes };
   yield { bytes: new Uint8Array(), summary: { services: [...services], warnings: [...warnings] } };
 }
@@ -21,7 +25,10 @@ export async function* sendBackup(options: BackupOptions): AsyncGenerator<Backup
 /** Saves a backup of the server's node in a file of this machine. */
 export function fetchBackup(session: RpcClient, path: string, options: BackupOptions): Promise<WrittenBackup> {
   const fetch = async (draft: string): Promise<NonNullable<BackupPiece["summary"]>> => {
-    const pieces = session.stream("backupWithHoles", [options.keys ?? false, options.data ?? true]);
+    const { keys = false, data = true, publicKey } = options;
+    const pieces = publicKey === undefined
+      ? session.stream("backupWithHoles", [keys, data])
+      : session.stream("backupForKey", [keys, data, publicKey]);
     for await (const { bytes, summary } of pieces as AsyncIterable<BackupPiece>) {
       appendFileSync(draft, bytes, { mode: 0o600 });
       if (summary !== undefined) return summary;

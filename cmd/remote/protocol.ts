@@ -74,6 +74,7 @@ export const SESSION_SCHEMA: Schema = finishSchema({
     hasEvents: { params: [], result: boolean },
     foundStore: { params: [], result: text },
     backupWithHoles: backup,
+    backupForKey: { ...backup, params: [...backup.params, { name: "publicKey", type: bytes }] },
     run: {
       params: [{ name: "request", type: request }, input],
       result: objectType({ fd: number, bytes }, { exitCode: number }),

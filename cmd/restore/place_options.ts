@@ -2,6 +2,7 @@
 import { isAbsolute, normalize } from "node:path";
 import type { RestoreRequest } from "../../lib/backup/cluster/restore/mod.ts";
 import { UsageError } from "../../lib/base/mod.ts";
+import type { SealKey } from "../../lib/fleet/artifacts/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
 import { environmentOf } from "../options/env_options.ts";
 import { parsePastTime } from "../options/time.ts";
@@ -54,4 +55,13 @@ export async function restoreRequestOf(
     throw new UsageError(`without a terminal, give the backup's key as ${BACKUP_KEY_SECRET} in the environment`);
   }
   return { place, variables, atMs, key: key ?? await readUnseen("The backup's key") };
+}
+
+/** The key of a backup file's secrets, if the environment has one. With `mayAsk`, it asks at a terminal. */
+export async function givenKey(mayAsk = false): Promise<SealKey | undefined> {
+  const text = process.env[BACKUP_KEY_SECRET] ||
+    (mayAsk && process.stdin.isTTY && await readUnseen("The backup's key"));
+  if (!text) return undefined;
+  const { ClusterKey } = await import("../../lib/backup/cluster/place/mod.ts");
+  return (await ClusterKey.derive(text)).sealKey;
 }

@@ -66,6 +66,10 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
       async *backupWithHoles(keys: boolean, data: boolean) {
         yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data });
       },
+      /** The same, with the secrets sealed for a key of the client. */
+      async *backupForKey(keys: boolean, data: boolean, publicKey: Uint8Array) {
+        yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data, publicKey });
+      },
       /** Runs a `cell` command. The methods `signal` and `resize` act on the most recently started command. */
       run(request: RunRequest, input: AsyncIterable<Uint8Array>) {
         limit?.assertCommand(request);

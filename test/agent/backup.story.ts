@@ -53,7 +53,7 @@ test("a backup that is made while the agent and a service write brings both back
   expect(found).toBeLessThanOrEqual(counts.at(-1)! + 2);
 });
 
-test("a backup without keys brings back variables, also for a rollback, but no secret", async () => {
+test("a backup without keys brings back variables, also for a rollback, and secrets only with its key", async () => {
   await using machine = await NodeMachine.up();
   const source = `export function word(): string { return process.env["WORD"] + "/" + process.env["TOKEN"]; }`;
   await machine.deploy("plain", source, ["--env", "WORD=one"]);
@@ -62,11 +62,30 @@ test("a backup without keys brings back variables, also for a rollback, but no s
   const setToken = (stdin: string) => machine.cell(["secret", "set", "guarded", "TOKEN"], { stdin });
   expect(await setToken("old")).toMatchObject({ exit: 0 });
   const file = join(machine.folder, "node.backup");
-  expect((await machine.cell(["backup", file])).stderr).toContain("the secrets or variables of guarded\n");
+  expect(await machine.cell(["backup", file])).toMatchObject({
+    exit: 1,
+    stderr: expect.stringContaining("Set CELL_BACKUP_KEY"),
+  });
+  const env = { CELL_BACKUP_KEY: "the key of this file, long enough" };
+  await machine.ok(["backup", file], { env });
+  const restoreAndAsk = async (options: { env?: Record<string, string> }): Promise<string> => {
+    await machine.ok(["restore", file], options);
+    await machine.ok(["up"]);
+    const word = await machine.call<string>("guarded", "word");
+    await machine.ok(["down"]);
+    return word;
+  };
   await machine.ok(["down"]);
+  // The node that has made the backup needs no key.
+  expect(await restoreAndAsk({})).toBe("three/old");
+  rmSync(machine.home, { recursive: true });
+  expect((await machine.cell(["restore", file])).stderr).toContain("its secrets are sealed");
+  const wrong = { CELL_BACKUP_KEY: "another key, which is long enough" };
+  expect((await machine.cell(["restore", file], { env: wrong })).stderr).toContain("the key is wrong");
+  expect(await restoreAndAsk({ env })).toBe("three/old");
 
   rmSync(machine.home, { recursive: true });
-  await machine.ok(["restore", file]);
+  await machine.ok(["restore", file, "--yes"]);
   expect(readdirSync(join(machine.home, "sealed"))).not.toContain("seal.key");
   expect((await machine.cell(["up"])).stderr).toContain("2 services");
   expect(await machine.call<string>("plain", "word")).toBe("two/undefined");

@@ -24,7 +24,8 @@ const IS_BALANCED = `SELECT count(DISTINCT total) = 1 FROM (
 
 /** The arguments of `cell` that run a script with PostgreSQL's clients. The pid file has the server's port. */
 function withClients(script: string): string[] {
-  const settings = `PATH=${postgresFolder()}:$PATH PGHOST=127.0.0.1 PGUSER=postgres PGPORT=$(sed -n 4p db/postmaster.pid)`;
+  const settings =
+    `PATH=${postgresFolder()}:$PATH PGHOST=127.0.0.1 PGUSER=postgres PGPORT=$(sed -n 4p db/postmaster.pid)`;
   return ["exec", "pg", "--", "sh", "-ec", `export ${settings}\n${script}`];
 }
 
@@ -35,7 +36,10 @@ async function query(node: ClusterNode, sql: string): Promise<string> {
 async function deployStarter(node: ClusterNode): Promise<void> {
   await node.ok(["new", "shop", "--app"]);
   const settings = readFileSync(join(node.folder, "shop/notes/cell.toml"), "utf8");
-  node.write("shop/notes/cell.toml", settings.replace(/^\[cell\.data\][^]*/m, `[cell.cluster]\nwhere = ["node=${node.name}"]\n`));
+  node.write(
+    "shop/notes/cell.toml",
+    settings.replace(/^\[cell\.data\][^]*/m, `[cell.cluster]\nwhere = ["node=${node.name}"]\n`),
+  );
   await node.ok(["deploy", "./shop"]);
 }
 
@@ -81,10 +85,14 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksSeaweed() || lacksTools("pg_c
     await ann.ok(["health", "--all"]);
 
     const counts = new Map<number, number>();
-    await until(async () => {
-      counts.set(Date.now(), Number(await query(cid, "SELECT count(*) FROM pgbench_history")));
-      return Date.now() - counts.keys().next().value! > LOST_MS_MAX;
-    }, "transactions that must survive", 5 * MINUTE);
+    await until(
+      async () => {
+        counts.set(Date.now(), Number(await query(cid, "SELECT count(*) FROM pgbench_history")));
+        return Date.now() - counts.keys().next().value! > LOST_MS_MAX;
+      },
+      "transactions that must survive",
+      5 * MINUTE,
+    );
     const burntAtMs = Date.now();
     await Promise.all([ann, bob, cid].map((node) => node.kill()));
     await $`rm -rf ${ann.home} ${bob.home} ${cid.home}`;

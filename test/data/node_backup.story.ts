@@ -10,7 +10,6 @@ import { ClusterNode, CommandMachine, lacksSsh, SshServer, TestCluster, until } 
 
 const FILES = 6;
 const RESERVED_BYTES = 32 * MIB;
-const DOUBT = "may not start from this backup";
 
 /** Syncs the same count into each of its files in turn. The large files between them take a backup some time. */
 const PROGRAM = `import mmap, os, sqlite3, time
@@ -57,15 +56,14 @@ async function backedUp(node: ClusterNode): Promise<Restored> {
   return await restored(join(node.folder, "node.backup"), stderr);
 }
 
-function expectOneMoment({ said, pathOf }: Restored): void {
+function expectOneMoment({ said, pathOf }: Restored, service = "db"): void {
   const counts = Array.from(
     { length: FILES },
-    (_, number) => Number(readFileSync(pathOf(`db/${number}-count`), "utf8")),
+    (_, number) => Number(readFileSync(pathOf(`${service}/${number}-count`), "utf8")),
   );
   expect(counts, said.join("")).toEqual(counts.toSorted((one, other) => other - one));
   expect(counts[0]! - counts.at(-1)!).toBeLessThanOrEqual(1);
-  expect(said.join("")).not.toContain(`db ${DOUBT}`);
-  const { size, blocks } = statSync(pathOf("db/reserved"));
+  const { size, blocks } = statSync(pathOf(`${service}/reserved`));
   expect([size, blocks]).toEqual([RESERVED_BYTES, 0]);
 }
 
@@ -123,37 +121,38 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("cell bac
     expect(statSync(join(laptop.folder, "node.backup")).size).toBeLessThan(RESERVED_BYTES);
   });
 
-  test.each([
-    ["plain", "", "give it [cell.data]"],
-    ["copied", "[cell.data]\ncopies = 1\n", "cannot follow the writes to"],
-  ])("names the service %s, which has no cut, and so does the restore", async (service, config, why) => {
-    const placement = ["--keep", config === "" ? "1" : "exactly-one", "--where", `node=${owner.name}`];
-    await deploy(service, config, ...placement, "--env", "MAPS=1");
-    await untilWriting(service, [owner]);
+  test("does so for a service without [cell.data], with its mapped file", async () => {
+    await deploy("plain", "", "--keep", "1", "--where", `node=${owner.name}`, "--env", "MAPS=1");
+    await untilWriting("plain", [owner]);
     await using backup = await backedUp(owner);
-    expectOneMoment(backup);
-    for (const said of backup.said) {
-      expect(said.split("\n").filter((line) => line.includes(DOUBT))).toEqual([expect.stringContaining(why)]);
-      expect(said).toContain(`${service} ${DOUBT}`);
-    }
-    expect(existsSync(backup.pathOf(`${service}/0-count`))).toBe(true);
-    await owner.ok(["stop", service]);
+    expectOneMoment(backup, "plain");
+    expect(readFileSync(backup.pathOf("plain/mapped"))[0]).toBe(1);
+    await owner.ok(["stop", "plain"]);
   }, 2 * MINUTE);
 
-  test("has no doubt of stopped services, on any node", async () => {
+  test("fails for a service that has no cut", async () => {
+    await deploy("copied", "[cell.data]\ncopies = 1\n", "--where", `node=${owner.name}`, "--env", "MAPS=1");
+    await untilWriting("copied", [owner]);
+    const { exit, stderr } = await owner.cell(["backup", "failed.backup", "--keys"]);
+    expect([exit, stderr]).toEqual([1, expect.stringContaining("cannot follow the writes to")]);
+    expect(existsSync(join(owner.folder, "failed.backup"))).toBe(false);
+    await owner.ok(["stop", "copied"]);
+  }, 2 * MINUTE);
+
+  test("takes stopped services, on any node", async () => {
     await owner.ok(["stop", "db"]);
     for (const node of [owner, follower]) {
       await using backup = await backedUp(node);
       expectOneMoment(backup);
-      expect(backup.said.join("")).not.toContain(DOUBT);
     }
   });
 
-  test("without an agent, doubts only a follower's copy, which may have half a batch", async () => {
+  test("without an agent, leaves out only a follower's copy, which may have half a batch", async () => {
     await Promise.all([owner.kill(), follower.kill()]);
     await using ofOwner = await backedUp(owner);
     expectOneMoment(ofOwner);
     await using ofFollower = await backedUp(follower);
-    for (const said of ofFollower.said) expect(said).toContain(`db ${DOUBT}: this node's copy may be incomplete`);
+    expect(ofFollower.said[0]).toContain("it lacks the data of db");
+    expect(existsSync(ofFollower.pathOf("db"))).toBe(false);
   });
 });

@@ -128,7 +128,13 @@ export class HomeStage implements AsyncDisposable {
 /** The options of a node on loopback whose agent runs as a normal user, until `cleanup` ends. The test must run as root. */
 export function asNormalUser(cleanup: AsyncDisposableStack): ClusterNodeOptions {
   const command = ["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups", copyBinary(BINARY, cleanup)];
-  const network = ['host = "127.0.0.1"', 'addresses = ["127.0.0.1"]', "port = 0", "gossip_port = 0", "multicast = false"];
+  const network = [
+    'host = "127.0.0.1"',
+    'addresses = ["127.0.0.1"]',
+    "port = 0",
+    "gossip_port = 0",
+    "multicast = false",
+  ];
   return { host: { address: "127.0.0.1", command, user: NOBODY }, network };
 }
 

@@ -190,7 +190,7 @@ export class DataNode implements DataApi {
         this.options,
         service,
         this.uncopied.settingsOf(service),
-        this.transfers.backupStatus(service),
+        this.transfers.owned(service),
       );
     }
     return await nodeDataStatus(this.options.cluster.name, this.#required(service));

@@ -21,6 +21,7 @@ import { hasFullDisk } from "../health/mod.ts";
 import { backupFindings } from "./backup_findings.ts";
 import type { DataOptions } from "./data_options.ts";
 import { failoverStatus, lacksStayUp } from "./failover_status.ts";
+import type { Transfers } from "./transfers.ts";
 import { filledVolumes, imageVolumesOf } from "./image_volumes.ts";
 
 const LISTED_FILES_MAX = 1000;
@@ -92,9 +93,11 @@ export async function uncopiedStatus(
   { cluster: { name: node }, local }: DataOptions,
   service: string,
   settings: DataSettings | undefined,
-  backup: BackupStatus | null,
+  captured: ReturnType<Transfers["owned"]>,
 ): Promise<NodeDataStatus> {
   assertDiskAnswers(service);
+  const backup = captured?.backup.status ?? null;
+  const unprotected = captured?.capture.unprotected.slice(0, LISTED_FILES_MAX) ?? [];
   const folder = join(home(), "data", service);
   const { files, caches } = await listFiles({ folder, settings: () => settings });
   const hasFiles = files.some(({ path }) => path !== UNRESTORED_FILE);
@@ -113,7 +116,7 @@ export async function uncopiedStatus(
     warnings: [...backupFindings(service, backup).map(({ text }) => text), ...coverageWarnings(caches, [])],
     owned: settings === undefined
       ? null
-      : { wantedCopies: 1, minCopies: 1, copies, ...summaryOf(files), unprotected: [], backup },
+      : { wantedCopies: 1, minCopies: 1, copies, ...summaryOf(files), unprotected, backup },
     ...volumes.length > 0 && { filledVolumes: volumes },
   };
 }

@@ -102,9 +102,9 @@ export class Transfers implements DataTransferApi {
     await this.#entries.get(service)?.backup.checkPlace();
   }
 
-  /** The backup of the data that this node owns. */
-  backupOf(service: string): OwnedBackup | undefined {
-    return this.#entries.get(service)?.backup;
+  /** The capture and the backup of the data that this node owns. */
+  owned(service: string): Pick<Entry, "capture" | "backup"> | undefined {
+    return this.#entries.get(service);
   }
 
   backupStatus(service: string): BackupStatus | null {

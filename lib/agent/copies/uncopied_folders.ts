@@ -23,6 +23,8 @@ import type { Transfers } from "./transfers.ts";
 
 /** How long a push or a restore waits for the service's processes to end, beyond their own drain. */
 const END_MS_MAX = 5 * MINUTE;
+/** The folder may be a disk, whose own folder only root can read. */
+const LOST_AND_FOUND = "/lost+found/";
 const NO_SECRETS = { current: () => Promise.resolve(new Map()), unreadable: [] };
 
 /** A service's own folder, or with `hostPath` a folder of the machine that it may write. */
@@ -171,7 +173,12 @@ export class UncopiedFolders {
     let last = defaultDataSettings();
     const settings = (): DataSettings => last = (hostPath === undefined && this.settingsOf(service)) || last;
     const pids = (): number[] => local.supervisor.pidsOf(service);
-    const capture = openCapture(folder, { exclude: () => settings().exclude, pids, mayPause: true, onChange() {} });
+    const capture = openCapture(folder, {
+      exclude: () => [...settings().exclude, LOST_AND_FOUND],
+      pids,
+      mayPause: true,
+      onChange() {},
+    });
     const ending = new AbortController();
     const source: BackedUpFolder = {
       ...uncopiedAuthor(cluster.name),
@@ -189,7 +196,7 @@ export class UncopiedFolders {
     const endBackup = backup === undefined
       ? this.transfers.onOwner({ ...source, replaceFiles: (work) => this.#replaceFiles(service, work) })
       : () => backup.end();
-    const opened = backup ?? this.transfers.backupOf(service)!;
+    const opened = backup ?? this.transfers.owned(service)!.backup;
     async function close(storesLastWrites: boolean): Promise<void> {
       if (!storesLastWrites) ending.abort();
       await endBackup();

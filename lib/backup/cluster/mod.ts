@@ -31,3 +31,4 @@ export { ClusterBackupAdapter } from "./adapter.ts";
 export type { ClusterPlaces } from "./cluster_places.ts";
 export { restoredDataAt } from "./restored_data.ts";
 export { readRestoreRecord, writeRestoreRecord } from "./restore_record.ts";
+export { storedPublicKey } from "./settings_file.ts";

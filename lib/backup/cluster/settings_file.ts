@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { home, readJson, writeJson } from "../../host/home/mod.ts";
 import type { PlaceAccess } from "./place/mod.ts";
 
@@ -23,6 +23,12 @@ export function readSettings(): WriterSettings | undefined {
       throw new CellError("DATA_LOSS", `${settingsFile()} cannot be read. Run cell backup --to again`);
     },
   });
+}
+
+/** The public half of the user's key, if this node writes the backup and can read its settings. */
+export function storedPublicKey(): Uint8Array | undefined {
+  const settings = orElse(readSettings, undefined);
+  return settings && Uint8Array.fromHex(settings.keys.publicKey);
 }
 
 /** Replaces the settings durably. */

@@ -9,6 +9,7 @@ import {
   type EntryHead,
   FIRST_LINE,
   FIRST_LINE_WITH_HOLES,
+  FIRST_LINE_WITH_LINKS,
   HOLE_BASE,
 } from "./backup_format.ts";
 import type { BackupEntry } from "./contents/store_interface.ts";
@@ -28,6 +29,7 @@ export class ArchiveWriter implements Disposable {
   readonly #contentHash = new Bun.CryptoHasher("sha256");
   #isEmpty = true;
   #hasHoles = false;
+  #hasLinks = false;
   readonly #buffer = new Uint8Array(CONTENT_BYTES_MAX);
 
   constructor(path: string, head: BackupHead) {
@@ -46,8 +48,18 @@ export class ArchiveWriter implements Disposable {
     return this.#contentHash.copy().digest("hex");
   }
 
-  /** Appends a file with its current content, or a folder without its entries. */
-  add({ path, source, mayGo = false, within, doubt, meaning }: BackupEntry): void {
+  /** Appends a file with its current content, a link, or a folder without its entries. */
+  add({ path, source, mayGo = false, within, target, meaning }: BackupEntry): void {
+    if (target !== undefined) {
+      this.#hasLinks = true;
+      return this.#writeHead({
+        ...written(path),
+        kind: "link",
+        mode: 0,
+        modifiedAt: 0,
+        target: target.toString("latin1"),
+      });
+    }
     using file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
     if (file === undefined) return;
     const { fd } = file;
@@ -55,7 +67,7 @@ export class ArchiveWriter implements Disposable {
     const found = fstatSync(fd);
     const kind = found.isDirectory() ? "folder" : "file";
     const mode = found.mode & OWNER_BITS;
-    this.#writeHead({ ...written(path), kind, mode, modifiedAt: found.mtimeMs, ...doubt !== undefined && { doubt } });
+    this.#writeHead({ ...written(path), kind, mode, modifiedAt: found.mtimeMs });
     this.#contentHash.update(`\0${path}\0${meaning ?? ""}`);
     if (kind === "folder") return;
     for (let at = 0;;) {
@@ -70,9 +82,10 @@ export class ArchiveWriter implements Disposable {
   /** Completes the file and makes it durable. */
   end(): void {
     this.#writePart(NOTHING);
-    if (this.#hasHoles) {
-      writeSync(this.#fd, FIRST_LINE_WITH_HOLES, 0);
-      this.#hash.update(FIRST_LINE_WITH_HOLES);
+    if (this.#hasHoles || this.#hasLinks) {
+      const line = this.#hasLinks ? FIRST_LINE_WITH_LINKS : FIRST_LINE_WITH_HOLES;
+      writeSync(this.#fd, line, 0);
+      this.#hash.update(line);
     }
     this.#put(this.#hash.digest());
     syncFile(this.#fd);

@@ -2,11 +2,11 @@ import { Database } from "bun:sqlite";
 import { expect, spyOn, test } from "bun:test";
 import {
   chmodSync,
-  copyFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -31,7 +31,6 @@ import { TestHome } from "../../service/testing/mod.ts";
 import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./contents/service_data.ts";
 import { restoreBackup, writeBackup } from "./mod.ts";
-import { isDatabase } from "./sqlite/copy_between_writes.ts";
 import { contentsOf, fillHome, servicesOf } from "./testing/backup_home.ts";
 import { rejection } from "../../base/testing/mod.ts";
 
@@ -249,108 +248,53 @@ for (let count = 0;; count++) {
   if (count === 500) console.log("ready");
 }`;
 
-const MIXED = "it is of several moments";
 const TORN = "SELECT count(*) AS count FROM a LEFT JOIN b USING (number) WHERE a.text IS NOT b.text";
 
-test.each(["WAL", "DELETE"])("a database that a service writes into is copied whole, in the mode %s", async (mode) => {
+test("without an agent, a folder that changes fails the backup, and one that stands still is saved whole", async () => {
   await using place = new TestHome();
   fillHome("hello");
-  const path = join(home(), "data/hello/notes.db");
-  const writer = Bun.spawn([process.execPath, "-e", WRITER, path, mode], { stdout: "pipe", stderr: "inherit" });
-  try {
-    await writer.stdout.getReader().read();
-    for (let round = 0; round < 3; round++) {
-      const file = join(place.folder, "backup");
-      expect((await writeBackup(file)).warnings).toEqual([]);
-      moveTo(place, `restored-${round}`);
-      await restoreBackup(file);
-      expect(problemOf(join(home(), "data/hello/notes.db"))).toBeUndefined();
-      moveTo(place, "home");
-    }
-  } finally {
-    writer.kill("SIGKILL");
-    await writer.exited;
-  }
-});
-
-test("of a database that its service keeps to itself no copy is taken silently that is not whole", async () => {
-  await using place = new TestHome();
-  fillHome("hello");
+  const file = join(place.folder, "backup");
   const command = [process.execPath, "-e", WRITER, join(home(), "data/hello/notes.db"), "WAL", "EXCLUSIVE"];
-  const writer = Bun.spawn(command, { stdout: "pipe", stderr: "inherit" });
-  const save = async (to: string): Promise<readonly string[]> => {
-    const { warnings } = await writeBackup(join(place.folder, "backup"));
-    moveTo(place, to);
-    await restoreBackup(join(place.folder, "backup"));
-    const problem = problemOf(join(home(), "data/hello/notes.db"));
-    moveTo(place, "home");
-    const isDamaged = problem !== undefined && problem !== MIXED;
-    const told = `data/hello/notes.db ${isDamaged ? "is damaged in this backup" : "changed while it was read"}`;
-    if (problem !== undefined || warnings.length > 0) expect(warnings).toEqual([expect.stringContaining(told)]);
-    return warnings;
-  };
-  try {
-    await writer.stdout.getReader().read();
-    for (let round = 0; round < 5; round++) await save(`restored-${round}`);
-    writer.kill("SIGSTOP");
-    expect(await save("restored")).toEqual([]);
-  } finally {
-    writer.kill("SIGKILL");
-    await writer.exited;
-  }
+  await using writer = Bun.spawn(command, { stdout: "pipe", stderr: "inherit" });
+  await writer.stdout.getReader().read();
+  // A busy machine may hold the writer still during one backup.
+  let error: Error | undefined;
+  while (error === undefined) error = await writeBackup(file).then(() => void rmSync(file), (thrown: Error) => thrown);
+  expect(error.message).toMatch(/hello has changed notes.db.* because the agent is down/);
+  expect(existsSync(file)).toBe(false);
+  writer.kill("SIGKILL");
+  await writer.exited;
+  await writeBackup(file);
+  moveTo(place, "second");
+  await restoreBackup(file);
+  using copy = new Database(join(home(), "data/hello/notes.db"));
+  expect([copy.query("PRAGMA integrity_check").values(), copy.query(TORN).values()]).toEqual([[["ok"]], [[0]]]);
 });
 
-test("a database that is damaged is named", async () => {
+test("links come back as links, and their targets are not read", async () => {
   await using place = new TestHome();
   fillHome("hello");
-  const path = join(home(), "data/hello/notes.db");
-  const writer = new Database(path);
-  writer.run("PRAGMA locking_mode = EXCLUSIVE");
-  writer.run("PRAGMA journal_mode = WAL");
-  writer.run("CREATE TABLE a (text TEXT)");
-  for (let row = 0; row < 100; row++) writer.run("INSERT INTO a VALUES (?)", ["x".repeat(1000)]);
-  writer.run("PRAGMA wal_checkpoint(TRUNCATE)");
-  const whole = readFileSync(path);
-  writeFileSync(path, whole.fill(0xff, 3 * 4096, 5 * 4096));
-  const { warnings } = await writeBackup(join(place.folder, "backup"));
-  writer.close();
-  expect(warnings).toEqual([expect.stringContaining("data/hello/notes.db is damaged, and so is its copy")]);
-});
-
-/** What is wrong with a copy of the database of `WRITER`. */
-function problemOf(path: string): string | undefined {
-  try {
-    using copy = new Database(path);
-    const { integrity_check: found } = copy.query("PRAGMA integrity_check(1)").get() as { integrity_check: string };
-    const { count } = copy.query(TORN).get() as { count: number };
-    return found !== "ok" ? found : count > 0 ? MIXED : undefined;
-  } catch (error) {
-    return (error as Error).message;
-  }
-}
-
-test("links are left out and named: where they lead may be anywhere", async () => {
-  await using place = new TestHome();
-  fillHome("hello");
-  symlinkSync("/etc/passwd", join(home(), "data/hello/link"));
-  const { warnings } = await writeBackup(join(place.folder, "backup"));
-  expect(warnings).toEqual(["data/hello/link is neither a file nor a folder: left out"]);
-});
-
-test("a link that poses as the log of a database is left out, too", async () => {
-  await using place = new TestHome();
-  fillHome("hello");
-  const own = join(home(), "data/hello/shop.db");
-  const others = join(place.folder, "others.db");
-  using database = new Database(others);
-  database.run("PRAGMA journal_mode = WAL");
-  copyFileSync(others, own);
-  database.run("CREATE TABLE notes AS SELECT 'not for hello'");
-  symlinkSync(`${others}-wal`, `${own}-wal`);
-  const { file, warnings } = await writeBackup(join(place.folder, "backup"));
+  const target = place.write("elsewhere", "not for hello");
+  symlinkSync(target, join(home(), "data/hello/link"));
+  const { file } = await writeBackup(join(place.folder, "backup"));
   expect(readFileSync(file, "latin1")).not.toContain("not for hello");
-  expect(readFileSync(file, "latin1")).toContain("SQLite format 3");
-  expect(warnings).toContain("data/hello/shop.db-wal is neither a file nor a folder: left out");
+  moveTo(place, "second");
+  await restoreBackup(file);
+  expect(readlinkSync(join(home(), "data/hello/link"))).toBe(target);
+});
+
+test("a service's folder on another disk is saved, and fails the backup while that disk is missing", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  const disk = join(place.folder, "disk");
+  symlinkSync(disk, join(home(), "data/moved"));
+  const file = join(place.folder, "backup");
+  expect((await rejection(writeBackup(file))).message).toContain("the disk of moved is not mounted");
+  place.write("disk/file", "on the disk");
+  await writeBackup(file);
+  moveTo(place, "second");
+  await restoreBackup(file);
+  expect(readFileSync(join(home(), "data/moved/file"), "utf8")).toBe("on the disk");
 });
 
 test.skipIf(process.platform !== "linux")("a folder that turns into a link during a backup is left out", async () => {
@@ -372,62 +316,26 @@ test.skipIf(process.platform !== "linux")("a folder that turns into a link durin
   expect(readFileSync(file, "latin1")).not.toContain("not for hello");
 });
 
-test.skipIf(process.platform !== "linux").each(["WAL", "DELETE"])(
-  "a folder that turns into a link after it was listed gives no database of another, in the mode %s",
-  async (mode) => {
-    await using place = new TestHome();
-    fillHome("hello");
-    const folder = join(home(), "data/hello/swapped");
-    const elsewhere = join(place.folder, "elsewhere");
-    for (const path of [folder, elsewhere]) mkdirSync(path);
-    const databases = ["a.db", "b.db"].map((name) => {
-      writeFileSync(join(folder, name), "");
-      const database = new Database(join(elsewhere, name));
-      database.run(
-        `PRAGMA synchronous = OFF; PRAGMA journal_mode = ${mode}; CREATE TABLE notes AS SELECT 'not for hello'`,
-      );
-      return database;
-    });
-    const file = join(place.folder, "backup");
-    using writer = new ArchiveWriter(file, { node: "", createdAt: 0 });
-    for (const entry of DATA.entries(place.folder, () => {})) {
-      writer.add(entry);
-      if (!String(entry.path).endsWith(".db")) continue;
-      rmSync(folder, { recursive: true });
-      symlinkSync(elsewhere, folder);
-    }
-    for (const database of databases) database.close();
-    expect(readFileSync(file, "latin1")).not.toContain("not for hello");
-  },
-);
-
-test("a file that has become a pipe is not waited for", async () => {
+test("a pipe is not waited for", async () => {
   await using place = new TestHome();
-  const pipe = join(place.folder, "pipe");
-  expect(Bun.spawnSync(["mkfifo", pipe]).success).toBe(true);
-  expect(isDatabase(pipe)).toBe(false);
+  fillHome("hello");
+  expect(Bun.spawnSync(["mkfifo", join(home(), "data/hello/pipe")]).success).toBe(true);
+  expect((await writeBackup(join(place.folder, "backup"))).warnings).toEqual([]);
 });
 
-test.skipIf(process.platform !== "linux")("a path that a restore might not make again is left out", async () => {
+test.skipIf(process.platform !== "linux")("a path that a restore might not make again fails the backup", async () => {
   await using place = new TestHome();
   fillHome("hello");
   mkdirSync(join(home(), "data/hello", `${"n".repeat(200)}/`.repeat(17)), { recursive: true });
-  const { warnings } = await writeBackup(join(place.folder, "backup"));
-  expect(warnings).toEqual([expect.stringContaining("is longer than 3072 bytes: left out")]);
+  expect((await rejection(writeBackup(join(place.folder, "backup")))).message).toContain("is longer than 3072 bytes");
 });
 
 // Root reads every file.
-test.skipIf(process.getuid!() === 0)("files that a service has closed are left out and named", async () => {
+test.skipIf(process.getuid!() === 0)("a file that cannot be read fails the backup", async () => {
   await using place = new TestHome();
   fillHome("hello");
-  const folder = join(home(), "data/hello/folder");
-  const file = join(home(), "data/hello/file");
-  mkdirSync(folder, { mode: 0 });
-  writeFileSync(file, "", { mode: 0 });
-  const { warnings } = await writeBackup(join(place.folder, "backup")).finally(() => chmodSync(folder, 0o700));
-  expect(warnings.toSorted()).toEqual(
-    ["file", "folder"].map((name) => `data/hello/${name} cannot be read (EACCES): left out`),
-  );
+  writeFileSync(join(home(), "data/hello/file"), "", { mode: 0 });
+  expect((await rejection(writeBackup(join(place.folder, "backup")))).message).toContain("data/hello/file");
 });
 
 test.skipIf(process.platform !== "linux")("names that are no UTF-8 come back as they were", async () => {

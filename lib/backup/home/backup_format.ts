@@ -18,6 +18,8 @@ export const FIRST_LINE = "cell backup 1\n";
  * ends with this line.
  */
 export const FIRST_LINE_WITH_HOLES = "cell backup 3\n";
+/** The first line of a backup with symbolic links. It is like one with holes otherwise. */
+export const FIRST_LINE_WITH_LINKS = "cell backup 4\n";
 export const HOLE_BASE: number = 2 ** 31;
 /** Matches the first line of a backup file of any format version. */
 export const FIRST_LINE_PATTERN = /^cell backup (\d{1,9})\n/;
@@ -41,11 +43,13 @@ export interface EntryHead {
   readonly path: string;
   /** Set if the path is not valid UTF-8. Each character of `path` is then one byte. */
   readonly encoding?: "latin1";
-  readonly kind: "file" | "folder";
+  readonly kind: "file" | "folder" | "link";
+  /** The target of a link. Each character is one byte. */
+  readonly target?: string;
   /** The owner's permission bits. */
   readonly mode: number;
   /** The modification time, in milliseconds since 1970. */
   readonly modifiedAt: number;
-  /** Set on a second entry of a service's folder, after its files: why the service may not start from them. */
+  /** Set by Cell 0.4.0 on a second entry of a service's folder, after its files: why the service may not start from them. */
   readonly doubt?: string;
 }

@@ -6,7 +6,9 @@
  * take a consistent snapshot while other processes write, and how to validate a snapshot. A new part of the home that
  * must be backed up gets its own store.
  *
- * **Each service is saved as of one moment**, or the backup and the restore say that it may not start (`moment/`).
+ * **Each service is saved as of one moment**, or the backup fails (`moment/`).
+ *
+ * **Secrets need a key**: the node's own with `--keys`, or else the backup's (`contents/sealed_settings.ts`).
  *
  * **Some files stay on their machine.** Backups omit a service's files whose names end in ".here", so after a restore
  * the service can detect that its data is an old copy. The members of the Raft store rely on that (`lib/store`).

@@ -1,5 +1,4 @@
 import { isUtf8 } from "node:buffer";
-import { errorCode } from "../../base/mod.ts";
 
 /** A path: a string, or raw bytes if it is not valid UTF-8, which Linux allows. */
 export type FilePath = string | Buffer;
@@ -17,10 +16,3 @@ export function fileName(bytes: Buffer): FilePath {
 
 /** The error codes that mean that a file or its folder was concurrently removed or replaced. */
 export const GONE = ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO"];
-
-/** Returns the warning for a file without read permission or with too long a path. Rethrows any other error. */
-export function unreadable(path: FilePath, error: unknown): string {
-  const code = String(errorCode(error));
-  if (!["EACCES", "ENAMETOOLONG"].includes(code)) throw error;
-  return `${path} cannot be read (${code}): left out`;
-}

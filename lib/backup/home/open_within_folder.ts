@@ -1,21 +1,7 @@
-import {
-  closeSync,
-  constants,
-  fchmodSync,
-  fstatSync,
-  futimesSync,
-  openSync,
-  readlinkSync,
-  readSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { MIB, orElse } from "../../base/mod.ts";
+import { closeSync, constants, fstatSync, openSync, readlinkSync } from "node:fs";
+import { orElse } from "../../base/mod.ts";
 import type { FilePath } from "./non_utf8_paths.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
-
-const BLOCK_BYTES = 1 * MIB;
-const OWNER_BITS = 0o700;
 
 /** A file or folder that is open for reading. */
 type OpenFile = ReturnType<typeof ownedFile>;
@@ -30,25 +16,6 @@ export function openWithin(path: FilePath, within: string | undefined): OpenFile
   if ((found.isFile() || found.isDirectory()) && (within === undefined || liesWithin(fd, within))) return ownedFile(fd);
   closeSync(fd);
   throw replaced(path);
-}
-
-/** Copies a file with its mode and time. Throws like `openWithin`. */
-export function copyWithin(source: string, target: string, within: string): void {
-  using file = openWithin(source, within);
-  copyOpenFile(file, target);
-}
-
-/** Copies a file with its mode and time, through its descriptor alone. Throws ENOENT for a folder. */
-export function copyOpenFile({ fd }: OpenFile, target: string): void {
-  const found = fstatSync(fd);
-  if (!found.isFile()) throw replaced(target);
-  rmSync(target, { force: true });
-  const copy = openSync(target, "wx", OWNER_BITS);
-  using _ = ownedFile(copy);
-  const block = Buffer.allocUnsafe(BLOCK_BYTES);
-  for (let count; (count = readSync(fd, block)) > 0;) writeFileSync(copy, block.subarray(0, count));
-  fchmodSync(copy, found.mode & OWNER_BITS);
-  futimesSync(copy, found.atime, found.mtime);
 }
 
 function replaced(path: FilePath): Error {

@@ -1,4 +1,13 @@
-import { fchmodSync, fsyncSync, ftruncateSync, futimesSync, mkdirSync, openSync, writeSync } from "node:fs";
+import {
+  fchmodSync,
+  fsyncSync,
+  ftruncateSync,
+  futimesSync,
+  mkdirSync,
+  openSync,
+  symlinkSync,
+  writeSync,
+} from "node:fs";
 import { basename } from "node:path";
 import { CellError, KIB, orElse } from "../../base/mod.ts";
 import { runsOf } from "../../data/changes/mod.ts";
@@ -12,6 +21,7 @@ import {
   FIRST_LINE,
   FIRST_LINE_PATTERN,
   FIRST_LINE_WITH_HOLES,
+  FIRST_LINE_WITH_LINKS,
   HEAD_BYTES_MAX,
   HOLE_BASE,
 } from "./backup_format.ts";
@@ -38,7 +48,7 @@ export async function checkBackup(path: string): Promise<void> {
   const beginning = await file.slice(0, 2 * FIRST_LINE.length).text();
   const [line, version] = FIRST_LINE_PATTERN.exec(beginning) ?? [];
   if (line === undefined) throw unusableBackup("it is not a Cell backup");
-  if (line !== FIRST_LINE && line !== FIRST_LINE_WITH_HOLES) {
+  if (![FIRST_LINE, FIRST_LINE_WITH_HOLES, FIRST_LINE_WITH_LINKS].includes(line)) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `the format of the backup is ${version}, which this version of cell does not know: use a newer one`,
@@ -47,7 +57,7 @@ export async function checkBackup(path: string): Promise<void> {
   const end = file.size - DIGEST_BYTES;
   const hash = new Bun.CryptoHasher("sha256").update(FIRST_LINE);
   for await (const chunk of file.slice(line.length, Math.max(end, line.length)).stream()) hash.update(chunk);
-  if (line === FIRST_LINE_WITH_HOLES) hash.update(line);
+  if (line !== FIRST_LINE) hash.update(line);
   const digest = await file.slice(end).bytes();
   if (Buffer.compare(hash.digest(), digest) !== 0) throw unusableBackup("it was cut off, or changed since");
 }
@@ -62,6 +72,7 @@ export async function unpackBackup(path: string, folder: string): Promise<Unpack
   });
   const head = headOf(await reader.whole("its head", HEAD_BYTES_MAX));
   const doubts = new Map<string, string>();
+  const links = new Map<Buffer, string>();
   for (;;) {
     const bytes = await reader.whole("the head of a file", HEAD_BYTES_MAX);
     if (bytes.length === 0) break;
@@ -70,13 +81,16 @@ export async function unpackBackup(path: string, folder: string): Promise<Unpack
     const needed = entry.kind === "folder" ? target : target.subarray(0, target.lastIndexOf("/"));
     mkdirSync(needed, { recursive: true, mode: FOLDER_MODE });
     if (entry.kind === "file") await writeFile(reader, entry, target);
+    if (entry.kind === "link") links.set(target, entry.target!);
     if (entry.doubt !== undefined) doubts.set(basename(entry.path), entry.doubt);
   }
   await reader.end();
+  // The links come last, when all their folders exist, so that nothing is created through one.
+  for (const [path, target] of links) symlinkSync(Buffer.from(target, "latin1"), path);
   return { ...head, doubts };
 }
 
-/** Extracts one file. It never overwrites a file, and follows no symlink, because a backup contains none. */
+/** Extracts one file. It never overwrites a file, and follows no link, because none exists yet. */
 async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: EntryHead, target: Buffer): Promise<void> {
   const fd = openSync(target, "wx", FILE_MODE);
   using _ = ownedFile(fd);
@@ -110,13 +124,16 @@ function headOf(bytes: Uint8Array): BackupHead {
 
 function entryOf(bytes: Uint8Array): EntryHead {
   const head = parse(bytes);
-  const { path: place, encoding, kind, mode, modifiedAt, doubt } = head;
-  const isKnown = (kind === "file" || kind === "folder") && typeof mode === "number" && isTime(modifiedAt);
+  const { path: place, encoding, kind, mode, modifiedAt, doubt, target } = head;
+  // Only a service's own files may be links, since the agent follows those of the other stores.
+  const isLink = kind === "link" && typeof target === "string" && /^[^\0]+$/.test(target) &&
+    /^data\/[^/]+\/./.test(String(place));
+  const isKnown = (kind === "file" || kind === "folder" || isLink) && typeof mode === "number" && isTime(modifiedAt);
   // A character above 0xff would be truncated to one byte, which could be a slash.
   const isEncoded = (text: string) => encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(text));
   if (typeof place === "string" && isPlace(place) && isEncoded(place) && isKnown) {
     const optional = { ...encoding === "latin1" && { encoding } as const, ...typeof doubt === "string" && { doubt } };
-    return { path: place, ...optional, kind, mode: mode & OWNER_BITS, modifiedAt };
+    return { path: place, ...optional, ...isLink && { target }, kind, mode: mode & OWNER_BITS, modifiedAt };
   }
   throw unusableBackup(`it has a path that does not belong in a home: ${JSON.stringify(head).slice(0, 200)}`);
 }

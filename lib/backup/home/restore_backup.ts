@@ -8,11 +8,10 @@ import { noteRevision } from "../../store/identity/mod.ts";
 import type { StoredRelease } from "../../state/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { eventsOnlyIn } from "./contents/events.ts";
-import { doubtText } from "./moment/mod.ts";
 import { recoverRestore, replaceHome, runToEnd, stageIn } from "./replace_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
 import { keptServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
-import { lockVariables } from "./contents/sealed_settings.ts";
+import { lockVariables, type SecretsKey, takeSecrets } from "./contents/sealed_settings.ts";
 import { DATA } from "./contents/service_data.ts";
 import { storesIn } from "./contents/store_list.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
@@ -45,16 +44,19 @@ const STORE = "consensus";
  * Restores a backup into this home, and moves the replaced files to a subfolder. Stores that the backup lacks are
  * unchanged. After an interruption, the agent starts with either the old home or the new one. Throws, without changing
  * anything, FAILED_PRECONDITION while the agent or a deployed service runs, and DATA_LOSS if the file is not an intact
- * backup.
+ * backup. `keyOf` is called if the secrets in the file need the backup's key.
  */
-export async function restoreBackup(path: string): Promise<RestoredBackup> {
+export async function restoreBackup(
+  path: string,
+  keyOf: SecretsKey = () => Promise.resolve(undefined),
+): Promise<RestoredBackup> {
   const file = resolve(path);
   try {
     if (!statSync(file, { throwIfNoEntry: false })?.isFile()) {
       throw new CellError("INVALID_ARGUMENT", "there is no file of this name");
     }
     await checkBackup(file);
-    return await whileIdle(() => restore(file));
+    return await whileIdle(() => restore(file, keyOf));
   } catch (error) {
     throw failedAttempt(`restoring ${file} in ${home()}`, error);
   }
@@ -101,18 +103,19 @@ async function replaceWith<T>(
   return { filled, hasData: stores.includes(DATA), replaced: runToEnd(replaceHome(folder.path)).replaced };
 }
 
-async function restore(file: string): Promise<RestoredBackup> {
+async function restore(file: string, keyOf: SecretsKey): Promise<RestoredBackup> {
   const warnings: string[] = [];
   const { filled, hasData, replaced } = await replaceWith(async (stage) => {
     const unpacked = await unpackBackup(file, stage);
     await migrateHome(stage, (line) => warnings.push(line));
+    warnings.push(...await takeSecrets(stage, keyOf));
     lockVariables(stage);
     return { ...unpacked, services: servicesIn(stage), kept: keptServicesIn(stage) };
   });
   const { node, createdAt, marksDoubts, doubts, services, kept } = filled;
   const eventsSetAside = replaced === undefined ? 0 : eventsOnlyIn(replaced);
   for (const [name, why] of marksDoubts || !hasData ? doubts : doubtsOfOlderBackup()) {
-    warnings.push(doubtText(name, why));
+    warnings.push(`${name} may not start from this backup: ${why}`);
   }
   const copied = stateIn(home()).filter(({ releases }) => releases.some(dataSettingsOf)).map(({ name }) => name);
   return {

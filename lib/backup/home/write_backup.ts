@@ -1,6 +1,6 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { CellError, nameList } from "../../base/mod.ts";
 import { home, nodeFile, readNodeFile } from "../../host/home/mod.ts";
 import { carriesSandboxMark, syncPath } from "../../host/sys/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
@@ -9,13 +9,12 @@ import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./contents/service_data.ts";
 import { EVENTS } from "./contents/events.ts";
 import { DataSources } from "./moment/mod.ts";
-import { unreadable } from "./non_utf8_paths.ts";
 import { KEYS, notifyUrlsAtStake, ownCertificatesAtStake, signingKeysAtStake } from "./contents/keys.ts";
 import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
 import { sealedServicesIn, servicesIn, stateIn } from "./contents/deployed_services.ts";
-import { unlockVariables } from "./contents/sealed_settings.ts";
+import { sealSecrets, unlockVariables } from "./contents/sealed_settings.ts";
 import { STORE_SNAPSHOT } from "./contents/store_snapshot.ts";
 import { STORES } from "./contents/store_list.ts";
 
@@ -27,6 +26,8 @@ export interface BackupOptions {
   readonly keys?: boolean;
   /** Whether to include the services' data folders and the queued events. @default true */
   readonly data?: boolean;
+  /** The public half of the key for which the secrets are sealed. Without it or `keys`, a node with secrets is refused. */
+  readonly publicKey?: Uint8Array | undefined;
 }
 
 /** A backup that was written. */
@@ -36,18 +37,19 @@ export interface WrittenBackup {
   readonly bytes: number;
   /** The names of the services in the backup. */
   readonly services: readonly string[];
-  /** One line for each file that was skipped or may be inconsistent, and each service that may not start. */
+  /** One line for each thing that the backup lacks, such as the keys. */
   readonly warnings: readonly string[];
 }
 
 /**
  * Saves this home in one file that only its owner can read, while the agent and services go on. An older backup of this name is
  * replaced when the new one is complete and was read again. Throws FAILED_PRECONDITION, RESOURCE_EXHAUSTED, or DATA_LOSS when
- * the state or a package is damaged; then nothing has changed. Throws PERMISSION_DENIED in a sandbox.
+ * the state or a package is damaged, and UNAVAILABLE if a service's files cannot be had as of one moment; then nothing has
+ * changed. Throws PERMISSION_DENIED in a sandbox.
  */
 export async function writeBackup(
   path: string,
-  { keys = false, data = true }: BackupOptions = {},
+  { keys = false, data = true, publicKey }: BackupOptions = {},
 ): Promise<WrittenBackup> {
   const file = resolve(path);
   if (carriesSandboxMark()) {
@@ -63,29 +65,18 @@ export async function writeBackup(
     const folder = partial.path;
     const complete = join(folder, "backup");
     const warnings: string[] = [];
-    const unlocked = keys ? new Set<string>() : unlockVariables(folder);
+    if (!keys) prepareSettings(folder, publicKey);
     {
       using writer = new ArchiveWriter(complete, { node: nodeName(), createdAt: Date.now(), marksDoubts: true });
       await using dataSources = new DataSources(file);
       for (const store of STORES.filter((one) => !left.includes(one))) {
         const sources = store === DATA ? await dataSources.find(stateIn(folder)) : undefined;
-        for (const entry of store.entries(folder, (problem) => warnings.push(problem), sources)) {
-          try {
-            writer.add(entry);
-          } catch (error) {
-            if (entry.mayGo !== true) throw error;
-            warnings.push(unreadable(entry.path, error));
-          }
-        }
+        for (const entry of store.entries(folder, (problem) => warnings.push(problem), sources)) writer.add(entry);
       }
       if (writer.isEmpty) throw new CellError("FAILED_PRECONDITION", "there is nothing to save. Is CELL_HOME right?");
       writer.end();
     }
     const services = servicesIn(folder);
-    const sealed = keys ? [] : sealedServicesIn(folder, unlocked);
-    if (sealed.length > 0) {
-      warnings.push(`without --keys it cannot open the secrets or variables of ${sealed.join(", ")}`);
-    }
     if (!keys) warnings.push(...signingKeysAtStake(), ...notifyUrlsAtStake(), ...await ownCertificatesAtStake());
     await checkBackup(complete);
     renameSync(complete, file);
@@ -115,6 +106,18 @@ export async function receiveBackup(
   } catch (error) {
     throw failedAttempt(`backing up to ${file}`, error);
   }
+}
+
+/** Makes the services' variables and secrets readable without the node's keys. Throws if the secrets have no key. */
+function prepareSettings(scratch: string, publicKey: Uint8Array | undefined): void {
+  const withSecrets = sealedServicesIn(home(), unlockVariables(scratch));
+  if (withSecrets.length === 0) return;
+  if (publicKey !== undefined) return sealSecrets(scratch, publicKey);
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${nameList(withSecrets)} could not start from it without secrets, and there is no key to seal them for. ` +
+      "Set CELL_BACKUP_KEY to a key of your own, or to that of cell backup --to. Or add --keys, and guard the file",
+  );
 }
 
 function nodeName(): string {

@@ -82,19 +82,32 @@ export class BackupGrants {
 /** Hands the backup's grants to the restored node. `folder` is laid out like `sealed/`. */
 export function takeBackupGrants(folder: string, backup: SealKey, node: SealKey): void {
   const store = new EnvelopeStore(folder);
-  for (const envelope of store.envelopes()) {
-    const writer = envelope.readers.find(({ sealKey }) => Buffer.compare(sealKey, backup.publicKey) === 0);
-    if (writer && envelope.shareWith({ ...writer, sealKey: node.publicKey }, backup)) store.putEnvelope(envelope);
+  for (const envelope of store.envelopes()) if (regrant(envelope, backup, node.publicKey)) store.putEnvelope(envelope);
+}
+
+/** Copies all that `node` can open from the folder `from` to `to`, sealed for `publicKey` in its place. */
+export function grantAll(
+  { from, to }: { readonly from: string; readonly to: string },
+  node: SealKey,
+  publicKey: Uint8Array,
+): void {
+  const target = new EnvelopeStore(to);
+  for (const envelope of new EnvelopeStore(from).envelopes()) {
+    if (regrant(envelope, node, publicKey)) target.putEnvelope(envelope);
   }
 }
 
+/** Whether an envelope in `folder` names `publicKey` as a reader. */
+export function areSealedFor(folder: string, publicKey: Uint8Array): boolean {
+  return [...new EnvelopeStore(folder).envelopes()].some((envelope) => envelope.isSealedFor(publicKey));
+}
+
 /**
- * Copies the variables of `services` from the folder `from` to `to`, sealed for `backup` in place of `node`. Returns the
+ * Copies the variables from the folder `from` to `to`, sealed for `backup` in place of `node`. Returns the
  * settings that `backup` then opens whole, because they have no secrets.
  */
 export function grantVariables(
   { from, to }: { readonly from: string; readonly to: string },
-  services: ReadonlySet<string>,
   node: SealKey,
   backup: SealKey,
 ): Set<string> {
@@ -102,11 +115,16 @@ export function grantVariables(
   const whole = new Set<string>();
   for (const id of store.names()) {
     const list = store.list(id);
-    const envelope = list?.env !== undefined && services.has(list.service) ? store.envelope(list.env) : undefined;
-    const reader = envelope?.readers.find(({ sealKey }) => Buffer.compare(sealKey, node.publicKey) === 0);
-    if (reader === undefined || !envelope!.shareWith({ ...reader, sealKey: backup.publicKey }, node)) continue;
-    new EnvelopeStore(to).putEnvelope(envelope!);
+    const envelope = list?.env === undefined ? undefined : store.envelope(list.env);
+    if (envelope === undefined || !regrant(envelope, node, backup.publicKey)) continue;
+    new EnvelopeStore(to).putEnvelope(envelope);
     if (list!.secrets.length === 0) whole.add(id);
   }
   return whole;
+}
+
+/** Gives the grant of `own` to the owner of `publicKey`, under the same reader's name. Returns whether it did. */
+function regrant(envelope: Envelope, own: SealKey, publicKey: Uint8Array): boolean {
+  const reader = envelope.readers.find(({ sealKey }) => Buffer.compare(sealKey, own.publicKey) === 0);
+  return reader !== undefined && envelope.shareWith({ ...reader, sealKey: publicKey }, own);
 }

@@ -87,8 +87,7 @@ inSoak("a node fetches a package and secrets again that it has lost", async () =
 });
 
 test("no file of any node, and no backup, has a value or its hash", async () => {
-  const { stderr } = await dan.ok(["backup", join(dan.folder, "node.backup")]);
-  expect(stderr).toContain("without --keys it cannot open the secrets or variables of hello");
+  await dan.ok(["backup", join(dan.folder, "node.backup")], { env: { CELL_BACKUP_KEY: "a key that is long enough" } });
   expect(readFileSync(join(dan.folder, "node.backup"), "latin1")).toContain("sealed/");
   const hashes = [FIRST, SECOND, MODE].map((value) => Bun.CryptoHasher.hash("sha256", value));
   const traces = [Buffer.from("Hunter2"), ...hashes, ...hashes.map((hash) => Buffer.from(hash.toHex()))];

@@ -7,7 +7,7 @@ export interface BackupEntry {
   readonly path: FilePath;
   /** The path to read the content from. */
   readonly source: FilePath;
-  /** Whether the backup skips the entry if it has become missing or unreadable. @default false */
+  /** Whether the backup skips the entry if it has become missing. @default false */
   readonly mayGo?: boolean;
   /**
    * The real path of a folder that must contain the source. A source that resolves outside it is skipped.
@@ -16,8 +16,8 @@ export interface BackupEntry {
   readonly within?: string;
   /** A text that stands for the content in `ArchiveWriter.contentDigest`, if the bytes change without a meaning. */
   readonly meaning?: string;
-  /** See `EntryHead.doubt`. */
-  readonly doubt?: string;
+  /** Set for a symbolic link, which is saved as a link. */
+  readonly target?: Buffer;
 }
 
 /** A part of the home that is saved, and restored, as a whole. */
@@ -26,7 +26,7 @@ export interface BackupStore {
   readonly names: readonly string[];
   /**
    * Yields the files and folders to save. Each entry is read before the next is requested. `scratch` is a folder for
-   * snapshots. `warn` is called for each file that is skipped or may be inconsistent. `sources` says where to read each
+   * snapshots. `warn` is called for each part that is left out. `sources` says where to read each
    * service's files. By default they are read from the home, and nothing checks that they are as of one moment.
    */
   entries(

@@ -1,10 +1,9 @@
-import { lstatSync } from "node:fs";
+import { statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, nameList, orElse, sum, toCellError } from "../../../base/mod.ts";
-import { copiesFolder, home, isServiceName, readJson } from "../../../host/home/mod.ts";
+import { copiesFolder, home, isServiceName, nameOwners, readJson } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { dataSettings, packageManifest, releaseSettings, roleOf } from "../../../package/mod.ts";
-import type { NodeDataStatus } from "../../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, isAbsent, surveyData } from "../../../service/agent_client/mod.ts";
 import type { StoredService } from "../../../state/mod.ts";
 import { type Cut, type CutRequest, takeCut } from "./cut.ts";
@@ -12,16 +11,11 @@ import { listFolder } from "./folder_listing.ts";
 
 /** A folder in `data/` that is read while it may change. */
 export interface LiveFolder {
-  /**
-   * - "service": each state of the folder is one that the service has left.
-   * - "follower": it is such a state only between two batches of changes.
-   * - "partial": it may be no such state even if nothing changes.
-   * - "role": it belongs to a built-in role, which judges its files itself after a restore.
-   */
-  readonly kind: "service" | "follower" | "partial" | "role";
+  /** A "partial" folder is a follower's copy that may be no state of the service, even if nothing changes. */
+  readonly kind: "live" | "partial";
   readonly exclude: readonly string[];
-  /** Why a service with `[cell.data]` has no cut. */
-  readonly obstacle?: string | undefined;
+  /** Why it has no cut. */
+  readonly obstacle: string;
 }
 
 /** Where a backup reads a service's files. */
@@ -31,21 +25,23 @@ export type DataSource = LiveFolder | ({ readonly kind: "cut" } & Cut);
 export class DataSources implements AsyncDisposable {
   readonly #cleanup = new AsyncDisposableStack();
   readonly #sources = new Map<string, DataSource>();
-  #agent: Promise<AgentClient> | undefined;
 
   /** `file` is the backup that is being written. */
   constructor(private readonly file: string) {}
 
-  /** Returns the sources by service. It does not throw if an agent fails, because a backup has to work on a bad day. */
+  /**
+   * Returns the sources by service. A role has none, because it judges its files itself after a restore. It does not throw
+   * if an agent fails, because a backup has to work on a bad day.
+   */
   async find(deployed: readonly StoredService[]): Promise<Map<string, DataSource>> {
     const sources = this.#sources;
     for (const service of namesIfReadable(join(home(), "data")).filter(isServiceName)) {
-      if (!lstatSync(join(home(), "data", service), { throwIfNoEntry: false })?.isDirectory()) continue;
+      if (!statSync(join(home(), "data", service), { throwIfNoEntry: false })?.isDirectory()) continue;
       const sha256 = deployed.find(({ name }) => name === service)?.releases.at(-1)?.package;
-      const isRole = sha256 !== undefined && roleOf(sha256) !== undefined;
+      if (sha256 !== undefined && roleOf(sha256) !== undefined) continue;
       const manifest = sha256 && orElse(() => packageManifest(sha256), undefined) || {};
       const exclude = dataSettings(manifest)?.exclude ?? releaseSettings(manifest).disposable;
-      sources.set(service, isRole ? { kind: "role", exclude } : await this.#sourceOf(service, exclude));
+      sources.set(service, await this.#sourceOf(service, exclude));
     }
     return sources;
   }
@@ -56,25 +52,25 @@ export class DataSources implements AsyncDisposable {
 
   async #sourceOf(service: string, exclude: readonly string[]): Promise<DataSource> {
     const storedRole = readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role);
-    if (storedRole === undefined || storedRole === "detached") return { kind: "service", exclude };
     const isFollower = storedRole === "follower";
-    let agent: AgentClient, status: NodeDataStatus;
+    // Only its agent knows whether a follower has applied its last batch in full.
+    let isWhole = !isFollower;
     try {
-      agent = await (this.#agent ??= connectToAgent().then((one) => this.#cleanup.use(one)));
-      status = await agent.dataStatus(service);
-    } catch (error) {
-      // Only its agent knows whether a follower has applied its last batch in full.
-      const obstacle = isAbsent(error) ? "the agent is down" : toCellError(error).message;
-      return { kind: isFollower ? "partial" : "service", exclude, obstacle };
-    }
-    try {
+      await using agent = await connectToAgent();
+      const status = await agent.dataStatus(service);
+      isWhole ||= status.role === "follower";
+      if (status.isUncopied) {
+        const isRunning = nameOwners().some((owner) => owner.service === service);
+        if (!isRunning) return { kind: "live", exclude, obstacle: "it did not run when the backup began" };
+        await agent.holdData(service).next();
+      }
       // A node that has owned the data may have writes that no other node has, so it never saves another node's files.
       await using other = isFollower ? await connectToOtherOwner(service) : undefined;
       const place = { file: this.file, reservedBytes: this.#bytesBeside(service) };
       return await this.#pulled({ service, owner: other ?? agent, isOwn: !isFollower, exclude, ...place });
     } catch (error) {
-      const kind = !isFollower ? "service" : status.role === "follower" ? "follower" : "partial";
-      return { kind, exclude, obstacle: toCellError(error).message };
+      const obstacle = isAbsent(error) ? "the agent is down" : toCellError(error).message;
+      return { kind: isWhole ? "live" : "partial", exclude, obstacle };
     }
   }
 
@@ -90,7 +86,7 @@ export class DataSources implements AsyncDisposable {
   /** Returns a cut, unless the owner cannot copy all files. Throws like `takeCut`. */
   async #pulled(request: CutRequest & { readonly owner: AgentClient }): Promise<DataSource> {
     const { service, owner, isOwn, exclude } = request;
-    const without = (obstacle: string): LiveFolder => ({ kind: isOwn ? "service" : "partial", exclude, obstacle });
+    const without = (obstacle: string): LiveFolder => ({ kind: isOwn ? "live" : "partial", exclude, obstacle });
     const known = await unprotectedText(owner, service);
     if (known !== undefined) return without(known);
     await using parts = new AsyncDisposableStack();

@@ -5,7 +5,7 @@ import { HERE_SUFFIX } from "../../../host/home/mod.ts";
 import { joinPath } from "../../../host/sys/file_events/mod.ts";
 import { GONE } from "../non_utf8_paths.ts";
 
-/** The backup itself names the files that it cannot read. */
+/** The backup itself fails on a file that it cannot read. */
 const UNREADABLE = [...GONE, "EACCES", "ENAMETOOLONG"];
 
 /** A regular file in a listing. */
@@ -36,7 +36,8 @@ export function listFolder(folder: string, exclude: readonly string[]): FolderLi
     for (const name of tolerating(UNREADABLE, () => namesIn(joinPath(folder, parent))) ?? []) {
       const path = joinPath(parent, name);
       const found = tolerating(UNREADABLE, () => statusOf(joinPath(folder, path)));
-      if (found === undefined || name.endsWith(HERE_SUFFIX)) continue;
+      // Readers of a SQLite database write its index too.
+      if (found === undefined || name.endsWith(HERE_SUFFIX) || name.endsWith("-shm") || path === "lost+found") continue;
       // The logs of an excluded database go with it.
       const isExcludedLog = found.isFile() && filter.ignores(databaseOf(path) ?? path, false);
       if (isExcludedLog || filter.ignores(path, found.isDirectory())) excluded.push(path);
