@@ -152,7 +152,10 @@ export class FleetSession {
   #stopWithoutFiles(former: readonly Signed[]): void {
     const { host, log } = this.options;
     for (const { subject: service, body } of former) {
-      if (body.kind !== "holding" || !hasWantedData(body) || host.view(service)?.hasData) continue;
+      if (body.kind !== "holding" || !hasWantedData(body)) continue;
+      // On a busy machine, the search of a restored folder may still be under way.
+      const here = host.view(service);
+      if (here !== undefined && here.hasData !== false) continue;
       const size = this.changes.current(service)?.size;
       if (size === undefined || size.isStopped || !(isSingle(size) || hasAllReplicas(size, body))) continue;
       for (const stop of this.changes.resize(service, { ...size, isStopped: true })) {
