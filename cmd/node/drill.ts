@@ -79,7 +79,8 @@ function sandboxCommand(bwrap: string, home: string): string[] {
 
 function mountOptions(home: string): string[] {
   const isSystem = (path: string): boolean => SYSTEM_FOLDERS.some((folder) => `${path}/`.startsWith(`${folder}/`));
-  const programs = (process.env["PATH"] ?? "").split(":").filter((path) => path.startsWith("/"));
+  // After sudo or su, PATH may name folders that this user cannot enter, on which bubblewrap fails.
+  const programs = (process.env["PATH"] ?? "").split(":").filter((path) => path.startsWith("/") && existsSync(path));
   const binaries = selfCommand().map((path, index) => index === 0 ? path : dirname(path));
   const readable = [...SYSTEM_FOLDERS, ...[...programs, ...binaries].filter((path) => !isSystem(path))];
   const folders = hostFolders();

@@ -9,11 +9,11 @@ import { clusterWithStore, nextFence, valueOf } from "./store_probes.ts";
 
 type ThreeLines = [string, string, string];
 const [BACKUP_WITH_KEYS, ON_NEW_MACHINE, WHERE_SERVICES_RUN] = recipe(
-  "operating/node-backups",
+  "operating/backups",
   "A node in one file",
 ) as ThreeLines;
 const BACKUP = BACKUP_WITH_KEYS.replace(" --keys", "");
-const [COPY_STATE, ...PUT_COPY_IN_PLACE] = recipe("operating/node-backups", "state.db by hand");
+const [COPY_STATE, ...PUT_COPY_IN_PLACE] = recipe("operating/agent", "state.db by hand");
 const HERE = { "/mnt/usb/": "", "/backup/": "" };
 const HELLO = "export const greet = (): string => 'Hello';";
 
@@ -96,7 +96,7 @@ test.concurrent("the events that a restore has replaced are delivered when their
   await type(node, ["cell publish ordered k=a n:=1", BACKUP, "cell publish ordered k=a n:=2"], HERE);
   const [down, restore, up] = WHERE_SERVICES_RUN.split(" && ") as ThreeLines;
   const replaced = /(replaced-\S+)\/events/.exec((await type(node, [down, restore])).stderr)![1]!;
-  await type(node, [...recipe("operating/node-backups", "Restoring"), up, "cell scale orders 1"], {
+  await type(node, [...recipe("operating/backups", "Restoring a file"), up, "cell scale orders 1"], {
     "replaced-TIME": replaced,
   });
   await until(async () => (await node.call<number[]>("orders", "all")).length >= 2, "both events");

@@ -45,7 +45,7 @@ test("a new machine whose restore of a backup is killed does not start empty", a
   const { exit, stderr } = await node.cell(["up"]);
   if (exit !== 0) {
     expect(stderr).toContain("a restore of this home was not finished");
-    await type(node, recipe("operating/node-backups", "A node in one file").slice(1, 2));
+    await type(node, recipe("operating/backups", "A node in one file").slice(1, 2));
   }
   expect(await valueOf(node, "color")).toBe("blue");
 });

@@ -125,7 +125,7 @@ export async function dropTable(production: Production): Promise<void> {
   const before = new Date(Date.now() - SECOND).toISOString().replace(/\.\d+/, "");
   await stage.type([`cell exec orders ${remote} -- sqlite3 -cmd ".timeout 5000" orders.db "DROP TABLE products"`]);
   const names = { "10:42": `${before} ${remote}`, "items": "products", "exec orders": `exec orders ${remote}` };
-  await stage.type(stage.recipe("operating/data-backups", "Getting one table back", names));
+  await stage.type(stage.recipe("operating/backups", "Getting one table back", names));
   await production.expectService(BACK_MS_MAX, "the table was loaded");
 }
 

@@ -1,6 +1,6 @@
 /**
  * The continuous backup of a data folder, and the transfers that replace such a folder.
- * `docs/operating/data-backups.md` is the manual.
+ * `docs/operating/backups.md` is the manual.
  *
  * A backup is a series of *generations*. Each consists of a snapshot and the batches that followed it. Each owner begins
  * one of its own.

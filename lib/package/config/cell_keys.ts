@@ -337,7 +337,7 @@ export const CELL_KEYS = {
     }),
     backup: cellKey("cell.data.backup", "0.2.0", BACKUP_PLACE, {
       example: '"s3://bucket/shop"',
-      doc: "The place of the continuous [backup](../operating/data-backups.md).",
+      doc: "The place of a [backup of its own](../operating/backups.md#a-backup-of-its-own).",
     }),
     backupKeepMs: cellKey("cell.data.backup_keep", "0.2.0", duration("1h", "3650d"), {
       default: 30 * DAY,
