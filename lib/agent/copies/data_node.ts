@@ -38,6 +38,8 @@ import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
 import { Transfers } from "./transfers.ts";
 import { UncopiedFolders } from "./uncopied_folders.ts";
 
+/** How soon a new folder gets its backup. */
+const REVIEW_MS = 3 * SECOND;
 const CLOCK: ReplicaPorts["clock"] = {
   steadyMs: () => performance.now(),
   wallMs: () => Date.now(),
@@ -73,7 +75,7 @@ export class DataNode implements DataApi {
   followBackup(): void {
     const { supervisor } = this.options.local;
     const signal = AbortSignal.any([this.#closed.signal, this.options.fleet().ended]);
-    repeatAligned(SECOND, signal, () => supervisor.attempt("backing the folders up", () => this.backupProgress()));
+    repeatAligned(REVIEW_MS, signal, () => supervisor.attempt("backing the folders up", () => this.backupProgress()));
   }
 
   /** Begins the backups that are missing, and returns how far each folder of this node is in the cluster's backup. */

@@ -16,8 +16,8 @@ export interface DataOptions {
   /** See `KeptImages.delaysMove`. */
   awaitsImage(service: string): boolean;
   readonly places: () => ClusterPlaces;
-  /** Whether a service has data on this node, or may have. */
-  hasData(service: string): boolean;
+  /** See `ServiceFiles.hasData`. */
+  hasData(service: string): boolean | undefined;
   /** See `DesiredStateEditor.takeOver`. */
   moveHere(service: string): Promise<void>;
   /** See `RestoredNode.startWait`. */

@@ -140,8 +140,9 @@ export class UncopiedFolders {
     for (const service of this.#releases.keys()) if (!deployed.includes(service)) this.#releases.delete(service);
     return deployed.flatMap((service): FolderName[] => {
       const isBackedUp = places().ofService(service) !== undefined;
+      // An open folder stays so, or the backup would miss the deletion of its last file.
       const isWanted = this.settingsOf(service) !== undefined &&
-        (this.#isHeld(service) || (isBackedUp && hasData(service)) || (isBackedUp && this.#open.has(service)));
+        (this.#isHeld(service) || (isBackedUp && (this.#open.has(service) || hasData(service) === true)));
       const included = isBackedUp ? this.#releaseOf(service)?.hostPaths.filter((path) => places().includes(path)) : [];
       return [...isWanted ? [{ service }] : [], ...(included ?? []).map((hostPath) => ({ service, hostPath }))];
     });

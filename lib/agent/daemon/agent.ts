@@ -141,6 +141,11 @@ export class Agent implements AgentProcess {
     ];
   }
 
+  isWantedInBackup(folder: string): boolean {
+    const { places } = this.parts.backup;
+    return places.isOn && !places.excludes(folder);
+  }
+
   status(): NodeStatus {
     const { cluster, services, kept } = this.parts;
     return {

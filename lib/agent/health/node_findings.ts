@@ -16,7 +16,7 @@ import { runsBare, unsandboxedInstalls } from "./unsandboxed_installs.ts";
 import { wideSandboxes } from "./wide_sandboxes.ts";
 import { isLent } from "../../state/mod.ts";
 import { hostPathFindings } from "./host_path_findings.ts";
-import { UnsavedDataFindings } from "./unsaved_data_findings.ts";
+import { lackInBackup, UnsavedDataFindings } from "./unsaved_data_findings.ts";
 
 /** The timeout for reading sealed variables. A node that has lost them asks other nodes. */
 const SEALED_MS_MAX = 750 * MS;
@@ -28,6 +28,8 @@ export interface AgentSource {
   status(): NodeStatus;
   /** The findings about the network, certificates, copies of data and events. */
   findings(): Promise<KnownFinding[]>;
+  /** Whether the cluster has a backup, and the user has not excluded this folder from it. */
+  isWantedInBackup(folder: string): boolean;
 }
 
 /** Asks all sources of this node for their findings. */
@@ -72,6 +74,7 @@ export class NodeFindings {
       ...ofPrograms.failing,
       ...crashFindings(supervisor, ofPrograms.programs),
       ...unsaved,
+      ...unsaved.filter(({ subject }) => this.agent.isWantedInBackup(subject!)).map(lackInBackup),
       ...ofHostPaths,
       ...services.flatMap(({ name }) => supervisor.lostPorts.lossOf(name) ?? []),
       ...sites.owners().losses(),

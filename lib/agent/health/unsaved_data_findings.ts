@@ -3,6 +3,7 @@ import { orElse, toCellError } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
 import { resolveInRoot } from "../../image/store/mod.ts";
 import { imageOfPackage } from "../../package/mod.ts";
+import { shellText } from "../../schema/json/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { unpackedImageOf } from "../process/mod.ts";
 import type { StoredRelease } from "../../state/mod.ts";
@@ -57,6 +58,15 @@ export class UnsavedDataFindings {
     search.expiresAtMs = beganAtMs + REUSE_FACTOR * (supervisor.now() - beganAtMs);
     return await findings;
   }
+}
+
+/** Says that the cluster's backup lacks the files of a finding about data outside of volumes. */
+export function lackInBackup(unsaved: KnownFinding): KnownFinding {
+  const folder = unsaved.subject!;
+  const text = `the backup lacks its data in ${folder}. Make that a volume, or run cell backup --exclude ${
+    shellText(folder)
+  }`;
+  return { ...unsaved, code: "backup-incomplete", text };
 }
 
 function findingsOf(service: string, sha256: string, found: readonly UnsavedData[]): KnownFinding[] {

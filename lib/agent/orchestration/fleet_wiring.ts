@@ -105,7 +105,7 @@ export class FleetWiring {
       cluster,
       fleet: (): Fleet => this.fleet,
       places: options.places,
-      hasData: (service) => this.hasData(service),
+      hasData: (service) => host.hasData(service),
       moveHere: (service) => this.editor.takeOver(service),
       restoreWait: options.restoreWait,
       restoredDataAt: options.restoredDataAt,

@@ -32,6 +32,11 @@ export class ClusterPlaces {
     return choiceOf(this.options.fleet, path) === true;
   }
 
+  /** Whether the user has let the backup lack a folder. */
+  excludes(path: string): boolean {
+    return choiceOf(this.options.fleet, path) === false;
+  }
+
   /** The place of a service's `[cell.data]`; undefined if the cluster has no backup. */
   ofService(service: string): BackupPlace | undefined {
     const announced = this.#announced;

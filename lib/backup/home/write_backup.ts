@@ -43,9 +43,9 @@ export interface WrittenBackup {
 
 /**
  * Saves this home in one file that only its owner can read, while the agent and services go on. An older backup of this name is
- * replaced when the new one is complete and was read again. Throws FAILED_PRECONDITION, RESOURCE_EXHAUSTED, or DATA_LOSS when
- * the state or a package is damaged, and UNAVAILABLE if a service's files cannot be had as of one moment; then nothing has
- * changed. Throws PERMISSION_DENIED in a sandbox.
+ * replaced when the new one is complete and was read again. Throws RESOURCE_EXHAUSTED, DATA_LOSS when the state or a package
+ * is damaged, FAILED_PRECONDITION when secrets have no key or files are of no one moment, and PERMISSION_DENIED in a
+ * sandbox. Then nothing has changed.
  */
 export async function writeBackup(
   path: string,

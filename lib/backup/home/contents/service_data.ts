@@ -28,7 +28,9 @@ export const DATA: BackupStore = {
     yield { path: FOLDER, source: join(home(), FOLDER) };
     for (const name of savedNamesIn(join(home(), FOLDER))) {
       const source = sources?.get(String(name));
-      if (isDataDiskMissing(String(name))) throw new CellError("UNAVAILABLE", `the disk of ${name} is not mounted`);
+      if (isDataDiskMissing(String(name))) {
+        throw new CellError("FAILED_PRECONDITION", `the disk of ${name} is not mounted`);
+      }
       if (source?.kind === "cut") yield* cutEntries(String(name), source);
       else if (source?.kind === "live") yield* stillEntries(String(name), source);
       else if (source?.kind === "partial") {
@@ -54,7 +56,7 @@ function* cutEntries(service: string, { root, excluded }: Cut): Generator<Backup
   for (const path of excluded) yield* liveEntries(service, systemPath(`${FOLDER}/${service}/${path}`));
 }
 
-/** Yields a service's folder as it is. Throws UNAVAILABLE unless it has stood still meanwhile. */
+/** Yields a service's folder as it is. Throws FAILED_PRECONDITION unless it has stood still meanwhile. */
 function* stillEntries(service: string, { exclude, obstacle }: LiveFolder): Generator<BackupEntry, void, void> {
   const folder = join(home(), FOLDER, service);
   const before = listFolder(folder, exclude);
@@ -62,7 +64,7 @@ function* stillEntries(service: string, { exclude, obstacle }: LiveFolder): Gene
   const changed = changedFiles(before, listFolder(folder, exclude));
   if (changed.length === 0) return;
   throw new CellError(
-    "UNAVAILABLE",
+    "FAILED_PRECONDITION",
     `${service} has changed ${nameList(changed.sort()).toWellFormed()} while its files were read one by one, because ` +
       `${obstacle}. Try again, or stop the service first`,
   );
