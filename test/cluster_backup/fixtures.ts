@@ -63,12 +63,12 @@ export async function restore(node: ClusterNode, place: string, ...options: stri
   return JSON.parse((await node.ok(["restore", place, "--yes", "--json", ...options], { env: KEY })).stdout);
 }
 
-/** The size and time of each file below a folder, by its path. */
+/** The size and time of each file below a folder, by its path. The notes of the run time, which a writer renews, are left out. */
 export function filesIn(folder: string): Map<string, string> {
   return new Map(
     readdirSync(folder, { recursive: true, encoding: "utf8" }).flatMap((path): [string, string][] => {
       const found = statSync(join(folder, path), { throwIfNoEntry: false });
-      return found?.isFile() ? [[path, `${found.size} ${found.mtimeMs}`]] : [];
+      return found?.isFile() && !/(?:^|\/)clock\//.test(path) ? [[path, `${found.size} ${found.mtimeMs}`]] : [];
     }),
   );
 }

@@ -11,6 +11,7 @@
  * | `cluster/generations/NUMBER-KEY-RANDOM`     | empty; the machine that wrote the last one may write and prune |
  * | `cluster/states/NUMBER-SEQUENCE-TIME-HASH`  | the services and members at one time, and the names of pieces  |
  * | `cluster/pieces/RANDOM`                     | up to 4 MiB of an archive, sealed for the user's key           |
+ * | `cluster/clock/SEQUENCE-RANDOM`             | the writers' run time, and when each state was first seen      |
  * | `cluster/probe`                             | random; the command has tried the storage                      |
  * | `data/SERVICE/…`                            | the backup of a service's data, under a key of its own         |
  * | `data/SERVICE/nodes/NODE/…`                 | the same for each further node with a folder of its own        |
@@ -18,6 +19,8 @@
  *
  * **The user's key is on no node** (`place/keys.ts`). The writer has its public half, and a secret from which the keys of
  * the services follow. It authenticates each object with that secret, because anybody with the public half can seal.
+ *
+ * **States expire and are proved like generations of data**, by the writers' run time (`Upkeep` of `lib/data/backup`).
  *
  * **A restore changes nothing until it has all that can be read** (`restore/`). It then begins a generation, and replaces the home
  * as `cell restore FILE` does. The agent that starts next takes the data over, unless the backup lists other members.

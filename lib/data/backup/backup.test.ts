@@ -1,7 +1,7 @@
 import { expect, test as anyTest } from "bun:test";
 import { randomBytes } from "node:crypto";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { DAY, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import { inLongRun, rejection } from "../../base/testing/mod.ts";
 import { away, eachWithBackup } from "./testing/backup_stage.ts";
@@ -10,7 +10,7 @@ const test = anyTest.skipIf(process.platform !== "linux");
 const stage = eachWithBackup();
 const { wall, owner, restored } = stage;
 
-test("every second comes back, at most 10 s later, and nothing is written at rest", async () => {
+test("every second comes back, at most 10 s later, and only the run time is written at rest", async () => {
   const { backup, write, live } = owner();
   const times = [] as number[];
   for (let second = 0; second < 14; second++) {
@@ -22,9 +22,10 @@ test("every second comes back, at most 10 s later, and nothing is written at res
   for (const [second, timeMs] of times.entries()) expect(await restored(timeMs + 999)).toBe(`secret ${second}`);
   expect((await rejection(restored(times[0]! - 1))).message).toContain("reaches back only to 2026-01-01T00:00:01");
   for (const { bytes } of stage.storage.objects.values()) expect(Buffer.from(bytes).includes("secret")).toBe(false);
-  stage.storage.putBytes = 0;
+  const written: string[] = [];
+  stage.storage.beforePut = (name) => written.push(dirname(name));
   await live(100 * DAY);
-  expect([stage.storage.putBytes, backup.problem, await restored()]).toEqual([0, undefined, "secret 13"]);
+  expect([written, backup.problem, await restored()]).toEqual([["clock"], undefined, "secret 13"]);
   expect(wall.nowMs - backup.verifiedAtMs!).toBeLessThan(MINUTE);
 });
 

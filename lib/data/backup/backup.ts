@@ -11,6 +11,7 @@ import { type Author, type Generation, ignoreDamage, type Repository, segmentFol
 import { SegmentWriter } from "./segment_writer.ts";
 import { isSmall, needsFullSnapshot, type SnapshotBasis } from "./snapshot_basis.ts";
 import { MissingBucket } from "./storage.ts";
+import { Upkeep, UPKEEP_STEP_MS } from "./upkeep.ts";
 import { verifyBackup } from "./verify_backup.ts";
 import { writeSnapshot } from "./write_snapshot.ts";
 import { type Secrets, storeSecrets } from "./secrets_note.ts";
@@ -60,6 +61,11 @@ export class Backup implements Disposable {
   verifiedAtMs: number | undefined;
   /** The generation that the last verification found intact. Nothing is pruned without one. */
   #verified: Generation | undefined;
+  /** The objects of the last intact generation, for the weekly proof. Undefined after damage. */
+  #intactNames: readonly string[] | undefined;
+  /** The objects that the weekly proof could not read, until a verification has read them again. */
+  readonly #suspects: string[] = [];
+  readonly #upkeep: Upkeep;
   #writer: SegmentWriter | undefined;
   /** When the writer's last complete read of the folder began. */
   #readAtMs = 0;
@@ -85,11 +91,18 @@ export class Backup implements Disposable {
     secrets: new Job(0, 10 * SECOND, () => this.#storeSecrets()),
     check: new Job(CHECK.s3Ms, 30 * SECOND, () => this.#checkPlace()),
     trial: new Job(DAY, HOUR, () => this.#verify()),
+    proof: new Job(UPKEEP_STEP_MS, HOUR, () => this.#prove()),
     prune: new Job(0, HOUR, () => this.#prune()),
   };
 
   constructor(readonly repository: Repository, private readonly source: BackupSource) {
     this.pace = source.pace ?? CONTINUOUS;
+    this.#upkeep = new Upkeep({
+      repository,
+      signal: this.#closed.signal,
+      history: async () => (await repository.generations()).map(({ id }) => id),
+      warn: (line) => source.warn?.(`its backup's ${line}`),
+    });
     this.#jobs.read.intervalMs = this.pace.readMs;
     this.#jobs.prune.dueMs = Infinity;
     if (repository.storage instanceof FolderStorage) this.#jobs.check.intervalMs = CHECK.folderMs;
@@ -133,7 +146,7 @@ export class Backup implements Disposable {
 
   /** Starts the jobs that are due, and resolves when they have ended. Call it once a second, without awaiting it. */
   async tick(): Promise<void> {
-    const { snapshot, read, upload, point, secrets, check, trial, prune } = this.#jobs;
+    const { snapshot, read, upload, point, secrets, check, trial, proof, prune } = this.#jobs;
     const before = Object.values(this.#jobs).map((job) => job.running);
     if (this.#needsGeneration()) snapshot.startIfDue();
     if (this.source.keepMs() < this.#keepMs && (snapshot.error ?? upload.error) !== undefined) trial.dueMs = 0;
@@ -144,6 +157,7 @@ export class Backup implements Disposable {
     for (const job of [...writing, ...upkeep]) {
       if (job !== prune || this.source.mayPrune()) job.startIfDue();
     }
+    if (this.#writer !== undefined && !this.#isPlaceInDoubt) proof.startIfDue();
     await Promise.all(Object.values(this.#jobs).map((job) => job.running).filter((run) => !before.includes(run)));
   }
 
@@ -358,11 +372,13 @@ export class Backup implements Disposable {
     const newest = generations.at(-1);
     if (newest === undefined && appended !== undefined) return this.#onDamage("the place has no backup", false);
     if (newest === undefined || !this.repository.continues(newest, this.source)) return;
+    const suspects = [...this.#suspects];
     try {
-      const { signal } = this.#closed;
-      const { earlierDamage, saveError } = await verifyBackup(this.repository, generations, appended, signal);
+      const verdict = await verifyBackup(this.repository, generations, appended, suspects, this.#closed.signal);
+      const { names, earlierDamage, saveError } = verdict;
       this.verifiedAtMs = Date.now();
       this.#verified = newest;
+      this.#intactNames = names;
       this.#jobs.prune.dueMs = 0;
       if (earlierDamage !== undefined && !this.#isDamaged) this.#onDamage(earlierDamage, true);
       if (saveError !== undefined) this.source.warn?.(`its backup's verification is not recorded: ${saveError}`);
@@ -370,17 +386,29 @@ export class Backup implements Disposable {
       ignoreDamage(error);
       this.#onDamage((error as Error).message, false);
     }
+    this.#suspects.splice(0, suspects.length);
+  }
+
+  async #prove(): Promise<void> {
+    const suspect = await this.#upkeep.step(this.#intactNames);
+    if (suspect === undefined) return;
+    this.#suspects.push(suspect);
+    this.#jobs.trial.dueMs = 0;
   }
 
   #onDamage(message: string, isRepaired: boolean): void {
     this.#damage = { message, isRepaired, untilMs: performance.now() + DAY };
-    if (!isRepaired) this.#jobs.trial.dueMs = performance.now() + HOUR;
+    if (isRepaired) return;
+    this.#intactNames = undefined;
+    this.#jobs.trial.dueMs = performance.now() + HOUR;
   }
 
   /** Prunes old generations, once after each successful verification. */
   async #prune(): Promise<void> {
-    if (this.#verified !== undefined) {
-      await prune(this.repository, this.source, this.#verified, this.source.keepMs(), this.#closed.signal);
+    const verified = this.#verified;
+    if (verified !== undefined) {
+      const retention = { keepMs: this.source.keepMs(), ages: await this.#upkeep.ages() };
+      await prune(this.repository, this.source, verified, retention, this.#closed.signal);
     }
     this.#jobs.prune.dueMs = Infinity;
   }

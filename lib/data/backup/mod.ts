@@ -17,6 +17,7 @@
  * | `tables/NUMBER/EPOCH-…/point-COUNT-RANDOM`      | a resume point: a state after COUNT segments, and its table    |
  * | `tables/NUMBER/EPOCH-…/HASH`                    | a part of such a table                                         |
  * | `verified/NUMBER-SEQUENCE`                      | the names of the objects that were downloaded and found intact |
+ * | `clock/SEQUENCE-RANDOM`                         | the writers' run time, and when each generation was first seen |
  * | `probes/NUMBER-TIME`                            | empty; a deploy has tried the storage                          |
  * | `secrets/SEQUENCE-RANDOM`                       | the application's generated secrets; the newest object counts  |
  * | `adoptions/DATA/HASH`                           | empty; a restore writes it so other data may continue a backup |
@@ -27,9 +28,14 @@
  *
  * A snapshot names the files that it lacks, too. The other notes are objects of their own.
  *
- * **An object is downloaded once.** A snapshot is replayed against its checksum while it is written, and objects are
+ * **A new object is downloaded once.** A snapshot is replayed against its checksum while it is written, and objects are
  * authenticated with their names. So a generation is intact if the storage lists all its objects and has returned each.
  * Pruning counts back from such a generation only.
+ *
+ * **No date makes anything expire.** A folder's dates come from the writer's own clock, so no clock can be asked. The
+ * writers instead add up how long they have run (`run_clock.ts`), which is never more than the time that has passed. One
+ * rule (`expiry.ts`) prunes generations and the cluster's states by it. The same count drives the *weekly proof*
+ * (`upkeep.ts`): each object of the newest state is read again at its own moment of the week.
  *
  * **A new owner goes on from a table in the backup** (`resume_points.ts`), like an owner with a follower. It at once
  * appends the difference from the newest table, and then its batches, as a *bridge* (`bridge.ts`). Meanwhile it writes
@@ -42,6 +48,7 @@
 export { Backup } from "./backup.ts";
 export { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 export { describeState } from "./describe_state.ts";
+export { expiredOf, type Thinning } from "./expiry.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";
 export { Job } from "./job.ts";
 export { type LackingFiles, lackingText } from "./lacking_files.ts";
@@ -50,11 +57,13 @@ export { readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { FolderStorage } from "./folder_storage.ts";
 export { type Author, ignoreDamage, Repository, storageAt } from "./repository.ts";
+export type { Ages } from "./run_clock.ts";
 export { s3Settings } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
 export { foreignSecrets, hasSecrets, readSecrets, type Secrets } from "./secrets_note.ts";
 export { BEHIND_MS_MAX, type Pace, WITH_PAUSES } from "./pace.ts";
 export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";
 export { MissingBucket, type Storage, type StoredObject } from "./storage.ts";
+export { Upkeep, UPKEEP_STEP_MS } from "./upkeep.ts";
 export type { Variables } from "./variables.ts";
 export type { BackupPlace } from "./backup_place.ts";

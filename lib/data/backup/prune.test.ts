@@ -7,7 +7,7 @@ import { eachWithBackup } from "./testing/backup_stage.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
 const stage = eachWithBackup();
-const { wall, pass, owner, restored } = stage;
+const { wall, owner, restored } = stage;
 
 inLongRun("pruning keeps backup_keep and shared chunks, also when the clock jumps", async () => {
   const { folder, backup, write, live } = owner();
@@ -26,10 +26,10 @@ inLongRun("pruning keeps backup_keep and shared chunks, also when the clock jump
     wall.nowMs += jumpMs;
     await write(`after ${jumpMs}`);
     await live(DAY);
-    expect([backup.problem, await restored(), await restored(times[7])]).toEqual([
+    expect([backup.problem, await restored(), await restored(times[8])]).toEqual([
       undefined,
       `after ${jumpMs}`,
-      "day 7",
+      "day 8",
     ]);
   }
 });
@@ -54,10 +54,43 @@ test.each([["the same", 1], ["the next", 2]])(
   },
 );
 
+test("starts with wrong clocks expire nothing, and their dates do not hold up pruning", async () => {
+  const first = owner();
+  const timeMs = await first.write("one");
+  await first.write("two");
+  for (const [index, offsetMs] of [40 * DAY, 400 * DAY, -9000 * DAY, 800 * DAY].entries()) {
+    const { write, live } = owner({ epoch: 2 + index });
+    wall.nowMs += offsetMs;
+    await write(`off by ${offsetMs}`);
+    for (const ms of [MINUTE, HOUR]) await live(ms);
+    wall.nowMs -= offsetMs;
+    expect([await restored(timeMs), await restored()]).toEqual(["one", `off by ${offsetMs}`]);
+  }
+  const { write, live } = owner({ epoch: 6 });
+  for (let day = 0; day < 6; day++) {
+    await write(`day ${day}`);
+    await live(DAY + HOUR);
+  }
+  expect((await stage.repository.generations()).filter(({ epoch }) => epoch < 6)).toEqual([]);
+  expect(await restored()).toBe("day 5");
+});
+
+test("in the cluster's place, the generations of a service's earlier data expire too", async () => {
+  const timeMs = await owner({ node: "old", dataId: "earlier", isInCluster: true }).write("earlier");
+  const { write, live } = owner({ epoch: 2, isInCluster: true });
+  for (let day = 0; day < 6; day++) {
+    await write(`day ${day}`);
+    if (day === 3) expect(await restored(timeMs)).toBe("earlier");
+    await live(DAY + HOUR);
+  }
+  await expect(restored(timeMs)).rejects.toThrow("reaches back only");
+});
+
 test("an expired state stays while a command may read it", async () => {
   const timeMs = await owner().write("one");
-  await owner({ epoch: 2 }).write("two");
-  pass(10 * DAY);
+  const second = owner({ epoch: 2 });
+  await second.write("two");
+  for (const ms of [MINUTE, 10 * DAY]) await second.live(ms);
   const { source, live } = owner({ epoch: 3 });
   source.mayPrune = () => false;
   for (let minute = 0; minute < 2; minute++) await live(MINUTE);

@@ -1,6 +1,8 @@
 import { dirname } from "node:path";
+import { expiredOf } from "./expiry.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, type Generation, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
+import type { Ages } from "./run_clock.ts";
 
 /**
  * Matches the names of Cell's own objects, which are the only ones pruned. Captures the number of the generation that
@@ -13,15 +15,15 @@ const RECORD_NAME = /^(?:verified|probes)\/(\d+)-\d+$/;
 const POINT_NAME = /^tables\/(\d+)\/\d+-\d+-[0-9a-f]{32}-/;
 
 /**
- * Deletes the generations that ended at least `keepMs` before the `verified` one began, by both the owners' clocks and
- * the storage's clock. The last snapshot up to that one that lacks no file stays. Then deletes the objects that no
- * generation needs. It is safe to interrupt at any point.
+ * Deletes the generations that ended at least `keepMs` before the `verified` one began, by the rule of `expiredOf`. The
+ * last snapshot up to that one that lacks no file stays. Then deletes the objects that no generation needs. It is safe to
+ * interrupt at any point.
  */
 export async function prune(
   repository: Repository,
   author: Author,
   verified: Generation,
-  keepMs: number,
+  { keepMs, ages }: { readonly keepMs: number; readonly ages: Ages },
   signal: AbortSignal,
 ): Promise<void> {
   const { storage } = repository;
@@ -34,6 +36,10 @@ export async function prune(
     newest.dataHash,
     ...await Array.fromAsync(storage.list("adoptions"), ({ name }) => name.split("/")[1]),
   ];
+  // In the cluster's place, a service's folder belongs to its latest writer, whatever data it had before.
+  const isOwn = ({ dataHash }: Generation): boolean => repository.source === "place" || ownData.includes(dataHash);
+  const history = generations.slice(0, verifiedIndex + 1).map((one) => ({ ...one, ageMs: ages[one.id] ?? 0 }));
+  const expiredIds = new Set(expiredOf(history, keepMs).filter(isOwn).map(({ id }) => id));
   const needed = new Set<string>();
   let unreadableNumber = 0;
   let unexpiredNumber = newest.number;
@@ -41,10 +47,7 @@ export async function prune(
   const expired: Generation[] = [];
   for (const [index, generation] of [...generations.entries()].reverse()) {
     signal.throwIfAborted();
-    const isExpired = index < verifiedIndex && ownData.includes(generation.dataHash) &&
-      [generation, generations[index + 1]!].every(({ timeMs, storedAtMs }) =>
-        timeMs < verified.timeMs - keepMs && storedAtMs < verified.storedAtMs - keepMs
-      );
+    const isExpired = expiredIds.has(generation.id);
     const snapshot = await repository.snapshot(generation).catch(ignoreDamage);
     const isComplete = index <= verifiedIndex && snapshot !== undefined && !snapshot.lacking?.count;
     if (isExpired && (hasComplete || !isComplete)) {

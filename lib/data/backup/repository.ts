@@ -30,7 +30,6 @@ export interface Generation {
   readonly timeMs: number;
   readonly dataHash: string;
   readonly keyId: string;
-  readonly storedAtMs: number;
 }
 
 /** The full copy of a data folder with which a generation of its backup begins. */
@@ -53,7 +52,7 @@ export class Repository {
     readonly place: string,
     readonly storage: Storage,
     readonly key: BackupKey,
-    private readonly source: SettingsSource = "service",
+    readonly source: SettingsSource = "service",
   ) {}
 
   /**
@@ -106,10 +105,10 @@ export class Repository {
   /** Lists the generations, oldest first. Throws FAILED_PRECONDITION if the newest was written with another key. */
   async generations(): Promise<Generation[]> {
     const all: Generation[] = [];
-    for await (const { name, storedAtMs } of this.storage.list("generations")) {
+    for await (const { name } of this.storage.list("generations")) {
       const [, id, number, epoch, time, dataHash = "", keyId = ""] = GENERATION_NAME.exec(name) ?? [];
       if (id === undefined) continue;
-      all.push({ id, number: Number(number), epoch: Number(epoch), timeMs: Number(time), dataHash, keyId, storedAtMs });
+      all.push({ id, number: Number(number), epoch: Number(epoch), timeMs: Number(time), dataHash, keyId });
     }
     all.sort((one, other) => one.number - other.number || one.epoch - other.epoch || compareText(one.id, other.id));
     this.newestKeyId = all.at(-1)?.keyId;

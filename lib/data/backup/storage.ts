@@ -6,7 +6,7 @@ export class MissingBucket extends CellError {}
 /** An object in the storage's listing. */
 export interface StoredObject {
   readonly name: string;
-  /** When the object was stored, by the storage's own clock. */
+  /** When the object was stored, by the storage's own clock. Owners with the last release prune by it. */
   readonly storedAtMs: number;
 }
 

@@ -6,8 +6,6 @@ import type { Generation, Repository } from "./repository.ts";
  */
 export class VerifiedObjects {
   names = new Set<string>();
-  /** The number of the day since 1970 on which a share of the objects was last verified again. */
-  sampledDay = 0;
 
   private constructor(
     private readonly repository: Repository,
@@ -25,16 +23,16 @@ export class VerifiedObjects {
     }
     const record = new VerifiedObjects(repository, generations.at(-1)!, latest.sequence);
     if (latest.sequence === 0) return record;
-    const { fromId, names, sampledDay } = await repository.readNote(latest.name);
+    const { fromId, names } = await repository.readNote(latest.name);
     const from = generations.find(({ id }) => id === fromId);
-    if (from === undefined || !Array.isArray(names) || typeof sampledDay !== "number") return record;
-    return Object.assign(record, { from, names: new Set(names), sampledDay });
+    if (from === undefined || !Array.isArray(names)) return record;
+    return Object.assign(record, { from, names: new Set(names) });
   }
 
   /** Stores the record as a new object. Pruning deletes it with its generation. */
   save(): Promise<void> {
-    const { from, names, sampledDay } = this;
+    const { from, names } = this;
     const name = `verified/${from.number}-${++this.sequence}`;
-    return this.repository.writeNote(name, { fromId: from.id, names: [...names], sampledDay });
+    return this.repository.writeNote(name, { fromId: from.id, names: [...names] });
   }
 }

@@ -35,7 +35,7 @@ test("the owner notices that the last segment is missing", async () => {
   expect(await restored()).toBe("two");
 });
 
-test("owners download each object once, and then a daily share, which finds later damage", async () => {
+test("owners download each object once, and then once a week, which finds later damage", async () => {
   const downloads = (): string[] => stage.storage.downloads.splice(0).filter((name) => /^(chunks|segments)/.test(name));
   const first = owner();
   await first.write("one");
@@ -45,9 +45,10 @@ test("owners download each object once, and then a daily share, which finds late
   const { backup, live } = owner({ epoch: 4 });
   await live(MINUTE);
   expect(downloads().sort()).toEqual([...stage.storage.names("chunks"), ...stage.storage.names("segments")].sort());
-  await live(DAY);
-  expect(downloads()).toHaveLength(1);
-  stage.storage.objects.get(stage.storage.names("chunks").at(-1)!)!.bytes[30]! ^= 1;
-  await live(DAY);
+  for (let day = 0; day < 7; day++) await live(DAY);
+  const { chunks } = await stage.repository.snapshot((await stage.repository.generations()).at(-1)!);
+  expect(downloads()).toEqual([...chunks]);
+  stage.storage.objects.get(chunks[0]!)!.bytes[30]! ^= 1;
+  for (let day = 0; day < 7 && backup.problem === undefined; day++) await live(DAY);
   expect([backup.problem, await restored()]).toEqual([expect.stringContaining("did not open"), "three"]);
 });

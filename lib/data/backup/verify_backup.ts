@@ -1,4 +1,4 @@
-import { CellError, DAY, GIB, KIB, MIB, toCellError } from "../../base/mod.ts";
+import { CellError, GIB, KIB, MIB, toCellError } from "../../base/mod.ts";
 import { countGarbage } from "../changes/mod.ts";
 import { segmentsBefore } from "./bridge.ts";
 import { mapAhead } from "./map_ahead.ts";
@@ -7,8 +7,6 @@ import { type Generation, ignoreDamage, type Repository } from "./repository.ts"
 import { listRuns, missingSegment } from "./segment_listing.ts";
 import { VerifiedObjects } from "./verified_objects.ts";
 
-/** The share of the verified objects that is downloaded again each day, rounded up. */
-const DAILY_SHARE = 0.01;
 /** A request counts like a download of this size. */
 const REQUEST_BYTES = 64 * KIB;
 /** The downloads that are worth a new record, and those that a crash may cause to be repeated. */
@@ -23,6 +21,8 @@ export interface Appended {
 
 /** The side results of a verification that has found the newest generation intact. */
 export interface Verdict {
+  /** The names of its objects. */
+  names: readonly string[];
   /** The damage of an earlier generation. */
   earlierDamage?: string;
   /** Why the record was not stored. That is no failure, because a full destination still has to be pruned. */
@@ -31,25 +31,27 @@ export interface Verdict {
 
 /**
  * Checks that every object of the newest of `generations` exists, and was once downloaded and authenticated. Downloads
- * the objects that are new since the last verification, and once a day a share of the others. Throws DATA_LOSS if the
- * newest generation is damaged.
+ * the objects that are new since the last verification, and the `suspects`. Throws DATA_LOSS if the newest generation is
+ * damaged.
  */
 export async function verifyBackup(
   repository: Repository,
   generations: readonly Generation[],
   appended: Appended | undefined,
+  suspects: readonly string[],
   signal: AbortSignal,
 ): Promise<Verdict> {
   if (await lostSuccessorMs(repository, generations, generations.at(-1)!) !== undefined) {
     throw new CellError("DATA_LOSS", "the backup's newest snapshot is missing");
   }
   const record = await VerifiedObjects.load(repository, generations);
+  for (const name of suspects) record.names.delete(name);
   const chunks = new Set(await Array.fromAsync(repository.storage.list("chunks"), ({ name }) => name));
   return await new Verification(repository, record, chunks, appended, signal).run(generations);
 }
 
 class Verification {
-  readonly #verdict: Verdict = {};
+  readonly #verdict: Verdict = { names: [] };
   #unsavedBytes = 0;
 
   constructor(
@@ -63,11 +65,9 @@ class Verification {
   async run(generations: readonly Generation[]): Promise<Verdict> {
     const { record } = this;
     const newest = generations.at(-1)!;
-    const today = Math.floor(Date.now() / DAY);
     const isNew = record.from !== newest || record.names.size === 0;
     try {
-      const names = await this.#objectsOf(newest);
-      if (record.sampledDay !== today) await this.#sample(names.filter((name) => record.names.has(name)), today);
+      const names = this.#verdict.names = await this.#objectsOf(newest);
       await this.#verifyNew(names);
       for (const earlier of generations.slice(generations.indexOf(record.from), -1)) await this.#verifyEarlier(earlier);
       record.from = newest;
@@ -111,18 +111,9 @@ class Verification {
     }
   }
 
-  /** Verifies the share of one day again. The shares of consecutive days adjoin. */
-  async #sample(names: readonly string[], day: number): Promise<void> {
-    const length = Math.ceil(DAILY_SHARE * names.length);
-    const share = Array.from({ length }, (_, index) => names.at((day * length + index) % names.length)!);
-    await Array.fromAsync(mapAhead(share, (name) => this.#download(name)));
-    this.record.sampledDay = day;
-  }
-
-  /** Returns the object's size. After a failure, the object no longer counts as verified. */
+  /** Returns the object's size. */
   async #download(name: string): Promise<number> {
     this.signal.throwIfAborted();
-    this.record.names.delete(name);
     const content = await this.repository.read(name);
     countGarbage(content);
     this.record.names.add(name);

@@ -16,7 +16,17 @@ import { type ListedState, listedStates, type State, STATE_FORMAT } from "./stat
 const CLUSTER = "cluster";
 const GENERATION_NAME = /^generations\/(\d{1,9})-([0-9a-f]{8})-[0-9a-f]{8}$/;
 /** The folders of a backup of data, as `lib/data/backup` lists them. The generations tell its key, so they go last. */
-const DATA_PARTS = ["chunks", "segments", "tables", "verified", "probes", "secrets", "adoptions", "generations"];
+const DATA_PARTS = [
+  "chunks",
+  "segments",
+  "tables",
+  "verified",
+  "clock",
+  "probes",
+  "secrets",
+  "adoptions",
+  "generations",
+];
 /** In each of those folders, a name begins with a number or a hash. */
 const DATA_OBJECT_NAME = /^[a-z]+\/[0-9a-f]+[-/]/;
 /** The same below the folders of `uncopied_folders.ts`. */

@@ -1,15 +1,14 @@
 import { DAY, HOUR, MINUTE } from "../../../base/mod.ts";
+import { type Ages, expiredOf, type Thinning } from "../../../data/backup/mod.ts";
 
 /** The version of the format of a place. */
 export const STATE_FORMAT = 1;
 /** How far back a restore can go, counted from the newest state. */
 const KEEP_MS = 30 * DAY;
-/** Up to each age, one state is kept for each period. */
-const PERIODS = [
-  { ageMs: 10 * MINUTE, periodMs: 1 },
-  { ageMs: 2 * DAY, periodMs: HOUR },
-  { ageMs: KEEP_MS, periodMs: DAY },
-] as const;
+const THINNING: readonly Thinning[] = [
+  { fromAgeMs: 10 * MINUTE, periodMs: HOUR },
+  { fromAgeMs: 2 * DAY, periodMs: DAY },
+];
 const STATE_NAME = /^states\/(\d{1,9})-(\d{1,15})-(\d{1,15})-([0-9a-f]{8})$/;
 
 /** A service in a state. */
@@ -87,16 +86,25 @@ export function listedStates(names: readonly string[]): ListedState[] {
  * Chooses the states to delete. Events and the store may cause a state every few seconds, so older ones are thinned out.
  * The first state of each release stays, so that `--at` always finds the code of its time.
  */
-export function expiredStates(states: readonly ListedState[]): ListedState[] {
-  const newestMs = states.at(-1)?.timeMs ?? 0;
-  const ageOf = ({ timeMs }: ListedState): number => newestMs - timeMs;
-  return states.filter((state, index) => {
-    const next = states[index + 1];
-    if (next === undefined) return false;
-    // A state lasts until the next one.
-    if (ageOf(next) >= KEEP_MS) return true;
-    if (state.releases !== states[index - 1]?.releases) return false;
-    const periodMs = PERIODS.find(({ ageMs }) => ageOf(state) < ageMs)?.periodMs ?? DAY;
-    return Math.floor(state.timeMs / periodMs) === Math.floor(next.timeMs / periodMs);
-  });
+export function expiredStates(states: readonly ListedState[], ages: Ages): ListedState[] {
+  const history = states.map((state, index) => ({
+    state,
+    timeMs: state.timeMs,
+    ageMs: ages[state.name] ?? 0,
+    isMilestone: state.releases !== states[index - 1]?.releases,
+  }));
+  return expiredOf(history, KEEP_MS, THINNING).map(({ state }) => state);
+}
+
+/**
+ * Chooses the state of a time, or the one written last for `Infinity`. After a clock was set back, dates repeat. As with
+ * the generations of data, a later state then hides an earlier one only if its date is at most a day before that one's.
+ */
+export function stateAt(states: readonly ListedState[], atMs: number): ListedState | undefined {
+  if (atMs === Infinity) return states.at(-1);
+  const begun = states.filter(({ timeMs }) => timeMs <= atMs);
+  const latestMs = Math.max(...begun.map(({ timeMs }) => timeMs));
+  const near = begun.filter(({ timeMs }) => timeMs >= latestMs - DAY);
+  const lasting = near.filter((state) => (states[states.indexOf(state) + 1]?.timeMs ?? Infinity) > atMs);
+  return lasting.sort((one, other) => one.timeMs - other.timeMs).at(-1) ?? near.at(-1);
 }

@@ -7,7 +7,7 @@ import { home, storeSnapshotFile } from "../../../host/home/mod.ts";
 import { syncPath } from "../../../host/sys/mod.ts";
 import { STORE } from "../../../store/client/mod.ts";
 import { checkBackup, RESTORED_SNAPSHOT, unpackBackup } from "../../home/mod.ts";
-import { ClusterKey, type ListedState, Place, type SavedPart, type State } from "../place/mod.ts";
+import { ClusterKey, type ListedState, Place, type SavedPart, type State, stateAt } from "../place/mod.ts";
 import type { PlannedService, RestorePlan } from "../restore_plan.ts";
 import { StoredService } from "./stored_service.ts";
 
@@ -43,7 +43,7 @@ export class BackupReader {
     }
     const states = await place.states();
     if (states.length === 0) throw new CellError("NOT_FOUND", "the place has no backup of cell backup --to");
-    const listed = states.findLast(({ timeMs }) => timeMs <= (atMs ?? Infinity));
+    const listed = stateAt(states, atMs ?? Infinity);
     if (listed === undefined) {
       throw new CellError("NOT_FOUND", `the backup reaches back only to ${new Date(states[0]!.timeMs).toISOString()}`);
     }

@@ -34,6 +34,10 @@ async function addState(place: Place, day: number, services: string[]): Promise<
   return state;
 }
 
+async function pruneOnDay40(place: Place): Promise<void> {
+  await prune(place, Object.fromEntries((await place.states()).map(({ name, timeMs }) => [name, 40 * DAY - timeMs])));
+}
+
 test("pruning deletes the pieces and the data that only expired states need", async () => {
   using place = await newPlace();
   await addState(place, 1, ["gone", "stays"]);
@@ -42,7 +46,9 @@ test("pruning deletes the pieces and the data that only expired states need", as
   const key = await BackupKey.derive(secretOfFolder(keys, dataFolder("gone")));
   const gone = new Repository("", place.storageOf(dataFolder("gone")), key);
   await gone.addGeneration(1, { dataId: "id", epoch: 1 }, DAY, { chunks: [CHUNK], checksum: "" });
-  await prune(place);
+  await prune(place, {});
+  expect([(await place.states()).length, (await gone.generations()).length]).toEqual([3, 1]);
+  await pruneOnDay40(place);
   expect(await gone.generations()).toEqual([]);
   expect((await place.pieces()).sort()).toEqual(["pieces/recent", "pieces/stays"]);
   const hasData = (name: string): Promise<boolean> => place.storageOf(dataFolder(name)).has(CHUNK);
@@ -54,7 +60,8 @@ test("a verification finds missing and damaged pieces", async () => {
   const state = await addState(place, 1, ["damaged", "intact", "missing"]);
   await place.cluster.storage.remove("pieces/missing");
   writeFileSync(join(place.access.place, "cluster/pieces/damaged"), "other");
-  expect([...await lostPieces(place, state)].sort()).toEqual(["pieces/damaged", "pieces/missing"]);
+  expect([...await lostPieces(place, state, ["pieces/damaged", "pieces/intact", "pieces/of-an-old-state"])].sort())
+    .toEqual(["pieces/damaged", "pieces/missing"]);
 });
 
 test.each([
@@ -67,7 +74,7 @@ test.each([
   await addState(place, 2, []);
   await addState(place, 40, []);
   await place.storageOf(folder).put(name, new Uint8Array(1));
-  await prune(place);
+  await pruneOnDay40(place);
   expect(await place.pieces()).toEqual([]);
   expect(await place.storageOf(folder).has(name)).toBe(true);
 });

@@ -1,18 +1,13 @@
-import { ignoreDamage } from "../../../data/backup/mod.ts";
+import { type Ages, ignoreDamage } from "../../../data/backup/mod.ts";
 import { expiredStates, type ListedState, type Place, type State } from "../place/mod.ts";
 
-/** The share of a state's pieces that a verification downloads, as for the backups of data. */
-const SAMPLE_SHARE = 0.01;
-/** So many pieces are downloaded in any case, which covers a small cluster. */
-const SAMPLE_MIN = 8;
-
-/** Returns the pieces of a state that the place does not list, and the damaged ones of a random sample. */
-export async function lostPieces(place: Place, { parts }: State): Promise<Set<string>> {
+/** Returns the pieces of a state that the place does not list, and those of the `suspects` that it cannot return. */
+export async function lostPieces(place: Place, { parts }: State, suspects: readonly string[]): Promise<Set<string>> {
   const needed = parts.flatMap(({ pieces }) => pieces);
   const lost = new Set(needed).difference(new Set(await place.pieces()));
-  const share = Math.max(SAMPLE_SHARE, SAMPLE_MIN / needed.length);
-  for (const piece of needed.filter((one) => !lost.has(one) && Math.random() < share)) {
-    if (await place.cluster.read(piece).catch(ignoreDamage) === undefined) lost.add(piece);
+  // The listing has just worked, so any failure is the piece's. Throwing for a bad sector would stop all uploads.
+  for (const piece of suspects) {
+    if (needed.includes(piece)) await place.cluster.read(piece).catch(() => lost.add(piece));
   }
   return lost;
 }
@@ -21,9 +16,9 @@ export async function lostPieces(place: Place, { parts }: State): Promise<Set<st
  * Deletes the expired states, the pieces that no other state needs, and the data of services that only expired states
  * name. No upload may run meanwhile.
  */
-export async function prune(place: Place): Promise<void> {
+export async function prune(place: Place, ages: Ages): Promise<void> {
   const all = await place.states();
-  const expired = expiredStates(all);
+  const expired = expiredStates(all, ages);
   const kept = await readAll(place, all.filter((state) => !expired.includes(state)));
   // States with the same releases name the same services, so only the first of them is downloaded.
   const firsts = expired.filter((state) => state.releases !== all[all.indexOf(state) - 1]?.releases);

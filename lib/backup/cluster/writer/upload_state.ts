@@ -1,7 +1,7 @@
 import { rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { MIB, sum } from "../../../base/mod.ts";
-import { ignoreDamage } from "../../../data/backup/mod.ts";
+import { type Ages, ignoreDamage } from "../../../data/backup/mod.ts";
 import { ArchiveWriter } from "../../home/mod.ts";
 import {
   type ClusterFacts,
@@ -25,6 +25,10 @@ export interface UploadOrder {
   readonly readsBusyParts: boolean;
   /** Whether to check the stored pieces first, and upload the parts again that have lost one. */
   readonly verifies: boolean;
+  /** The pieces that the weekly proof could not read. */
+  readonly suspects: readonly string[];
+  /** The ages of the states, for pruning. */
+  readonly ages: Ages;
   /** Whether to prune after a new state. */
   readonly prunes: boolean;
   /** Whether the last upload has failed. It may have left pieces behind, or found the place full. */
@@ -35,6 +39,8 @@ export interface UploadOrder {
 export interface Uploaded {
   /** The name of the newest state. */
   readonly state: string;
+  /** The names of its pieces. */
+  readonly pieces: readonly string[];
   /** The size of the archives of `BUSY_PARTS` that it has read. */
   readonly busyBytes: number;
   /** Whether stored pieces were missing or damaged. */
@@ -44,11 +50,11 @@ export interface Uploaded {
 /** Stores a state of the home, unless it equals the newest. It blocks for long, so the agent runs it in a child. */
 export async function uploadState(place: Place, scratch: string, order: UploadOrder): Promise<Uploaded> {
   const { number: generation } = await place.assertOwn();
-  if (order.isRetry) await prune(place);
+  if (order.isRetry) await prune(place, order.ages);
   const timeMs = Date.now();
   const newest = (await place.states()).at(-1);
   const before = newest && await place.readState(newest).catch(ignoreDamage);
-  const lost = order.verifies && before ? await lostPieces(place, before) : new Set<string>();
+  const lost = order.verifies && before ? await lostPieces(place, before, order.suspects) : new Set<string>();
   const intact = before?.parts.filter(({ pieces }) => !pieces.some((piece) => lost.has(piece))) ?? [];
   const stored = new Map(intact.map((part) => [part.name, part]));
   const parts: SavedPart[] = [];
@@ -73,9 +79,10 @@ export async function uploadState(place: Place, scratch: string, order: UploadOr
   if (name === undefined || !Bun.deepEquals(state, before)) {
     name = stateName({ generation, sequence: (newest?.sequence ?? 0) + 1, timeMs, releases: state.releases });
     await writeVerified(place, name, Buffer.from(JSON.stringify(state)));
-    if (order.prunes) await prune(place);
+    if (order.prunes) await prune(place, order.ages);
   }
-  return { state: name, busyBytes: sum(busySizes), wasDamaged: lost.size > 0 || (newest !== undefined && !before) };
+  const wasDamaged = lost.size > 0 || (newest !== undefined && !before);
+  return { state: name, pieces: parts.flatMap(({ pieces }) => pieces), busyBytes: sum(busySizes), wasDamaged };
 }
 
 /** Returns the hash of the archive's paths and contents. */

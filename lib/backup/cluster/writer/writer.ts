@@ -1,5 +1,5 @@
 import { answerWithin, DAY, HOUR, KIB, MINUTE, repeatAligned, SECOND } from "../../../base/mod.ts";
-import { Job, MissingBucket } from "../../../data/backup/mod.ts";
+import { Job, MissingBucket, Upkeep, UPKEEP_STEP_MS } from "../../../data/backup/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
 import type { Place } from "../place/mod.ts";
 import type { WriterSettings } from "../settings_file.ts";
@@ -38,10 +38,16 @@ export class BackupWriter implements Disposable {
   readonly #closed = new AbortController();
   readonly #upload = new Job(LOOK_MS, 2 * MINUTE, () => this.#uploadChanges());
   readonly #check: Job;
+  readonly #proof = new Job(UPKEEP_STEP_MS, HOUR, () => this.#prove());
+  readonly #upkeep: Upkeep;
   /** The stamps of the home at the last upload. */
   #stored = { node: "", busy: "" };
   /** The name of the newest state. */
   #state: string | undefined;
+  /** The pieces of the newest state. */
+  #pieces: readonly string[] | undefined;
+  /** The pieces that the weekly proof could not read, until an upload has checked them. */
+  readonly #suspects: string[] = [];
   /** The times of the next costly steps, on the monotonic clock. */
   readonly #dueMs = { busy: 0, verification: 0, pruning: 0 };
   #failingSinceMs: number | undefined;
@@ -50,6 +56,12 @@ export class BackupWriter implements Disposable {
   constructor(private readonly options: WriterOptions) {
     const checkMs = options.settings.place.startsWith("s3://") ? CHECK_MS.s3 : CHECK_MS.folder;
     this.#check = new Job(checkMs, 30 * SECOND, () => this.#checkPlace());
+    this.#upkeep = new Upkeep({
+      repository: options.place.cluster,
+      signal: this.#closed.signal,
+      history: async () => (await options.place.states()).map(({ name }) => name),
+      warn: (line) => options.log(`warn: the cluster's backup: its ${line}`),
+    });
     repeatAligned(SECOND, this.#closed.signal, () => this.#tick());
   }
 
@@ -100,7 +112,14 @@ export class BackupWriter implements Disposable {
     if (isFailing && this.#failingSinceMs === undefined) this.options.log(`warn: the cluster's backup ${this.problem}`);
     this.#failingSinceMs = isFailing ? this.#failingSinceMs ?? performance.now() : undefined;
     this.#check.startIfDue();
-    if (this.#check.error === undefined) this.#upload.startIfDue();
+    if (this.#check.error !== undefined) return;
+    this.#upload.startIfDue();
+    this.#proof.startIfDue();
+  }
+
+  async #prove(): Promise<void> {
+    const suspect = await this.#upkeep.step(this.#pieces);
+    if (suspect !== undefined) this.#suspects.push(suspect);
   }
 
   async #checkPlace(): Promise<void> {
@@ -121,18 +140,24 @@ export class BackupWriter implements Disposable {
     const { facts, home, blobs, collectedAtMs } = await survey();
     const stamps = { node: JSON.stringify([facts, home, blobs, stampOf("node")]), busy: stampOf("busy") };
     const isDue = (dueMs: number): boolean => performance.now() >= dueMs;
-    const verifies = isDue(this.#dueMs.verification);
+    const suspects = [...this.#suspects];
+    const verifies = isDue(this.#dueMs.verification) || suspects.length > 0;
     const readsBusyParts = stamps.busy !== this.#stored.busy && isDue(this.#dueMs.busy);
     if (verifies || readsBusyParts || stamps.node !== this.#stored.node) {
       const prunes = isDue(this.#dueMs.pruning);
-      const order = { facts, home, readsBusyParts, verifies, prunes, isRetry: this.#upload.error !== undefined };
-      const { state, busyBytes, wasDamaged } = await uploadInChild(command, { settings, order }, this.#closed.signal);
+      const isRetry = this.#upload.error !== undefined;
+      const ages = prunes || isRetry ? await this.#upkeep.ages() : {};
+      const order = { facts, home, readsBusyParts, verifies, suspects, ages, prunes, isRetry };
+      const uploaded = await uploadInChild(command, { settings, order }, this.#closed.signal);
+      const { state, pieces, busyBytes, wasDamaged } = uploaded;
       const nowMs = performance.now();
       if (readsBusyParts) this.#dueMs.busy = nowMs + Math.max(BUSY.intervalMsMin, busyBytes / BUSY.bytesPerMs);
       if (verifies) this.#dueMs.verification = nowMs + DAY;
       if (prunes && state !== this.#state) this.#dueMs.pruning = nowMs + HOUR;
       if (wasDamaged) this.#damagedAtMs = nowMs;
       this.#state = state;
+      this.#pieces = pieces;
+      this.#suspects.splice(0, suspects.length);
       this.hasLostState = false;
       this.#stored = { node: stamps.node, busy: readsBusyParts ? stamps.busy : this.#stored.busy };
     }

@@ -33,7 +33,7 @@ export function eachWithBackup() {
     steady.nowMs += ms;
   }
 
-  function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
+  function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY, isInCluster = false } = {}) {
     const folder = join(root, node);
     mkdirSync(folder, { recursive: true });
     const capture = opened.use(openCapture(folder, { exclude: () => [], onChange: () => {} }));
@@ -53,7 +53,9 @@ export function eachWithBackup() {
       mayPrune: () => true,
       secrets: () => Promise.resolve(new Map<string, string>()),
     };
-    const backup = opened.use(new Backup(new Repository("memory", storage, key), source));
+    const backup = opened.use(
+      new Backup(new Repository("memory", storage, key, isInCluster ? "place" : "service"), source),
+    );
     const write = async (word: string | Buffer, then: "flush" | "tick" = "flush"): Promise<number> => {
       pass(SECOND);
       writeFileSync(join(folder, "word"), word);

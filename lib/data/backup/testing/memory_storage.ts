@@ -16,7 +16,7 @@ export class MemoryStorage implements Storage {
   async put(name: string, bytes: Uint8Array): Promise<void> {
     await this.beforePut(name);
     this.putBytes += bytes.length;
-    this.objects.set(name, { bytes, storedAtMs: performance.now() });
+    this.objects.set(name, { bytes, storedAtMs: Date.now() });
   }
 
   get(name: string): Promise<Uint8Array | undefined> {
