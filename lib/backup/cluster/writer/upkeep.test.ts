@@ -57,11 +57,12 @@ test("pruning deletes the pieces and the data that only expired states need", as
 
 test("a verification finds missing and damaged pieces", async () => {
   using place = await newPlace();
-  const state = await addState(place, 1, ["damaged", "intact", "missing"]);
+  const state = await addState(place, 1, ["damaged", "intact", "missing", "unseen"]);
   await place.cluster.storage.remove("pieces/missing");
-  writeFileSync(join(place.access.place, "cluster/pieces/damaged"), "other");
-  expect([...await lostPieces(place, state, ["pieces/damaged", "pieces/intact", "pieces/of-an-old-state"])].sort())
-    .toEqual(["pieces/damaged", "pieces/missing"]);
+  for (const name of ["damaged", "unseen"]) writeFileSync(join(place.access.place, "cluster/pieces", name), "other");
+  expect([...await lostPieces(place, state, ["pieces/intact", "pieces/of-an-old-state"])]).toEqual(["pieces/missing"]);
+  const lost = await lostPieces(place, state, ["pieces/damaged"]);
+  expect([...lost].sort()).toEqual(["pieces/damaged", "pieces/missing", "pieces/unseen"]);
 });
 
 test.each([

@@ -1,14 +1,18 @@
 import { type Ages, ignoreDamage } from "../../../data/backup/mod.ts";
 import { expiredStates, type ListedState, type Place, type State } from "../place/mod.ts";
 
-/** Returns the pieces of a state that the place does not list, and those of the `suspects` that it cannot return. */
+/**
+ * Returns the pieces of a state that the place does not list. Damage seldom comes alone, so if one of the `suspects` cannot
+ * be read, it reads all pieces, and returns those that fail too.
+ */
 export async function lostPieces(place: Place, { parts }: State, suspects: readonly string[]): Promise<Set<string>> {
   const needed = parts.flatMap(({ pieces }) => pieces);
   const lost = new Set(needed).difference(new Set(await place.pieces()));
   // The listing has just worked, so any failure is the piece's. Throwing for a bad sector would stop all uploads.
-  for (const piece of suspects) {
-    if (needed.includes(piece)) await place.cluster.read(piece).catch(() => lost.add(piece));
-  }
+  const fails = (piece: string): Promise<boolean> => place.cluster.read(piece).then(() => false, () => true);
+  let isDamaged = false;
+  for (const piece of suspects) isDamaged ||= needed.includes(piece) && await fails(piece);
+  for (const piece of isDamaged ? needed : []) if (await fails(piece)) lost.add(piece);
   return lost;
 }
 
