@@ -9,6 +9,7 @@ import { askAboutHostFolders, type Choices, recordChoices } from "../restore/bac
 import { parsePlace, takePlaceSecrets } from "../restore/place_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
 
 /** How long the command waits for the first upload. A large one goes on without it. */
 const FIRST_UPLOAD_MS_MAX = 1 * MINUTE;
@@ -43,6 +44,8 @@ export async function backUpToPlace(word: string, { envFile, json, ...choices }:
     else await printLines([newKey]);
   }
   await agent.startClusterBackup(request, false);
+  const warning = await agent.bucketWarning();
+  if (warning !== null) warn([`the backup in ${place} ${warning}`]);
   if (before !== null && before.place !== place) {
     say(`The backup in ${before.place} stays as it is, under its own key.`);
   }

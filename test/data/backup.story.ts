@@ -42,6 +42,66 @@ story("S3 is a storage, also with errors, slow answers and listings of several p
   expect(laterPages).toBeGreaterThan(2);
 });
 
+story("a bucket may be named in the host: by the endpoint, or because the server takes nothing else", async () => {
+  const { port } = new URL(s3.variables.S3_ENDPOINT);
+  await using front = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    async fetch(request) {
+      const { hostname, pathname, search } = new URL(request.url);
+      const { method, headers } = request;
+      if (hostname === "localhost") {
+        return new Response("<Error><Code>PathStyleDomainForbidden</Code></Error>", { status: 403 });
+      }
+      const body = method === "PUT" ? await request.bytes() : null;
+      const answer = await fetch(s3.variables.S3_ENDPOINT + pathname + search, { method, headers, body });
+      return new Response(await answer.bytes(), { status: answer.status });
+    },
+  });
+  const hosts = { named: `bucket.localhost:${port}`, strict: `localhost:${front.port}`, both: `localhost:${port}` };
+  for (const [prefix, host] of Object.entries(hosts)) {
+    const place = `s3://bucket/${prefix}`;
+    const open = (): S3Storage => new S3Storage(place, { ...s3.variables, S3_ENDPOINT: `http://${host}` });
+    await open().put("first", new Uint8Array(1));
+    expect(await new S3Storage(place, s3.variables).has("first"), prefix).toBe(true);
+    await expectStorageContract(open());
+  }
+});
+
+story("setting a backup up says that the bucket keeps old versions, unless a rule ends them", async () => {
+  await s3.configure(
+    "kept",
+    "versioning",
+    "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
+  );
+  await using homes = TestCluster.ofHomes({ node: {} });
+  const node = homes.node("node");
+  const key = "a key that is long enough";
+  expect(await deploy(node, key, DATA_TABLE.replace("bucket", "kept"))).toMatch(
+    /warning: orders: .* keeps old versions/,
+  );
+  const setUp = async (): Promise<string> =>
+    (await node.ok(["backup", "--to", "s3://kept/cluster"], { env: { ...s3.variables } })).stderr;
+  expect(await setUp()).toMatch(/warning: the backup .* keeps old versions/);
+
+  const keeps = async (bucket: string, changed: Record<string, string> = {}): Promise<boolean> => {
+    const storage = new S3Storage(`s3://${bucket}`, { ...s3.variables, ...changed });
+    await storage.has("first").catch(() => {});
+    return await storage.keepsOldVersions();
+  };
+  const inHost = { S3_ENDPOINT: s3.variables.S3_ENDPOINT.replace("127.0.0.1", "kept.localhost") };
+  const denied = { S3_SECRET_ACCESS_KEY: "wrong" };
+  expect([await keeps("kept", inHost), await keeps("kept", denied), await keeps("bucket")]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  const expiry = "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>";
+  const rule = `<Rule><ID>old</ID><Status>Enabled</Status><Filter><Prefix></Prefix></Filter>${expiry}</Rule>`;
+  await s3.configure("kept", "lifecycle", `<LifecycleConfiguration>${rule}</LifecycleConfiguration>`);
+  expect(await setUp()).not.toContain("old versions");
+});
+
 story("neither wrong credentials nor a web page pass for an empty backup", async () => {
   await using page = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: () => new Response("<html></html>") });
   for (const wrong of [{ S3_SECRET_ACCESS_KEY: "wrong" }, { S3_ENDPOINT: page.url.origin }]) {
@@ -136,11 +196,11 @@ async function expectLackingFileNamed(node: ClusterNode): Promise<void> {
   await node.ok(["data", "restore", "orders", "--yes"]);
 }
 
-async function deploy(node: ClusterNode, key: string): Promise<string> {
+async function deploy(node: ClusterNode, key: string, settings: string = DATA_TABLE): Promise<string> {
   await node.up();
   await node.token();
   node.write("orders/orders.ts", SQL_SERVICE);
-  node.write("orders/cell.toml", DATA_TABLE);
+  node.write("orders/cell.toml", settings);
   node.write(
     "s3.env",
     Object.entries({ ...s3.variables, CELL_BACKUP_KEY: key }).map((pair) => pair.join("=")).join("\n"),

@@ -15,6 +15,7 @@ import {
   type Author,
   describeState,
   noteReleaseStart,
+  oldVersionsWarning,
   readBackup,
   readFrames,
   replaceFolder,
@@ -117,8 +118,11 @@ export class Transfers implements DataTransferApi {
     await answerWithin(this.backedUp(service), STORE_MS_MAX);
     try {
       const repository = await Repository.open(place, this.#variablesOf(service)());
-      const probed = repository.probe(this.#entries.get(service) ?? copy).then(() => true);
-      if (await answerWithin(probed, PROBE_MS_MAX)) return null;
+      const probed = repository.probe(this.#entries.get(service) ?? copy).then(() =>
+        oldVersionsWarning(repository.storage)
+      );
+      const warning = await answerWithin(probed, PROBE_MS_MAX);
+      if (warning !== undefined) return warning;
       return `may fail: the storage has not answered within ${PROBE_MS_MAX / SECOND} s. See cell data ${service}`;
     } catch (error) {
       return `fails: ${toCellError(error).message}`;

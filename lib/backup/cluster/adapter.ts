@@ -107,6 +107,10 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
     await (await this.#load()).startClusterBackup(request, isTrial);
   }
 
+  async bucketWarning(): Promise<string | null> {
+    return await this.#node?.bucketWarning() ?? null;
+  }
+
   async undecidedFolders(): ReturnType<ClusterBackupApi["undecidedFolders"]> {
     return existsSync(settingsFile()) || this.places.isOn ? await (await this.#load()).undecidedFolders() : [];
   }

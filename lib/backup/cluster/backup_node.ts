@@ -112,6 +112,10 @@ export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
     });
   }
 
+  async bucketWarning(): Promise<string | null> {
+    return await this.#writing?.place.bucketWarning() ?? null;
+  }
+
   stopClusterBackup(): Promise<void> {
     return this.#changes.run("", async () => {
       const status = await this.clusterBackup();

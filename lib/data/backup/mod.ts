@@ -52,6 +52,7 @@ export { expiredOf, type Thinning } from "./expiry.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";
 export { Job } from "./job.ts";
 export { type LackingFiles, lackingText } from "./lacking_files.ts";
+export { oldVersionsWarning } from "./old_versions.ts";
 export { DamagedState, readBackup } from "./read_backup.ts";
 export { readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";

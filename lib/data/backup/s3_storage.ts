@@ -11,7 +11,8 @@ import {
   succeeds,
   toCellError,
 } from "../../base/mod.ts";
-import { askRegion, putObject, type S3Signer } from "./s3_request.ts";
+import { addressingsOf } from "./s3_addressing.ts";
+import { askBucket, askRegion, putObject, type S3Signer } from "./s3_request.ts";
 import { MissingBucket, type Storage, type StoredObject } from "./storage.ts";
 import { REMEDIES, type SettingsSource, type Variables } from "./variables.ts";
 
@@ -22,6 +23,8 @@ const ATTEMPTS_MAX = 4;
  */
 const DOWNLOAD_ATTEMPTS_MAX = 13;
 const ANSWER_MS_MAX = 20 * SECOND;
+/** The time for a question about the bucket's settings, whose answer is only advice. */
+const SETTING_MS_MAX = 3 * SECOND;
 /** The slowest expected transfer rate. A request's timeout grows with its size at this rate. */
 const SLOWEST_BYTES_PER_MS = 16 * KIB / SECOND;
 /** The errors for a bucket in another region. */
@@ -41,7 +44,7 @@ const LASTING_ERRORS = [
 const ADVICE: Readonly<Record<string, string>> = {
   TLSHandshakeFailed: "If the server has no TLS, begin S3_ENDPOINT with http://",
   // Downloads and deletions handle this code themselves, so the server has taken a listing for a download.
-  NoSuchKey: "S3_ENDPOINT must not name the bucket",
+  NoSuchKey: "S3_ENDPOINT must not have the bucket in its path",
 };
 
 /**
@@ -67,7 +70,8 @@ export function s3Settings(
 
 /** A backup below `s3://bucket/prefix`. */
 export class S3Storage implements Storage {
-  readonly #client: Bun.S3Client;
+  /** A client for each way to name the bucket, until a listing has shown which one the server takes. */
+  #clients: readonly Bun.S3Client[];
   readonly #signer: S3Signer;
   readonly #prefix: string;
 
@@ -88,7 +92,9 @@ export class S3Storage implements Storage {
       );
     }
     this.#prefix = folders.map((folder) => `${folder}/`).join("");
-    this.#client = new Bun.S3Client({ ...settings, bucket: bucket!, retry: 0 });
+    this.#clients = addressingsOf(settings.endpoint, bucket!).map((addressing) =>
+      new Bun.S3Client({ ...settings, ...addressing, bucket: bucket!, retry: 0 })
+    );
     // Bun's client cannot be told to use no session token.
     if (!settings.sessionToken && this.#client.presign("probe").includes("X-Amz-Security-Token")) {
       throw new CellError("FAILED_PRECONDITION", REMEDIES[source].strayToken);
@@ -103,7 +109,7 @@ export class S3Storage implements Storage {
     const download = () => this.#client.file(this.#prefix + name).bytes().catch(ignoreMissing);
     // A proxy may answer 404 while the storage is down. So an object counts as missing only if a listing has just
     // succeeded.
-    const confirmMissing = () => this.#listPage({ prefix: this.#prefix + name }).then(download);
+    const confirmMissing = () => listPage(this.#client, { prefix: this.#prefix + name }).then(download);
     return this.#request(2 * MIB, async () => await download() ?? await confirmMissing(), DOWNLOAD_ATTEMPTS_MAX);
   }
 
@@ -113,7 +119,7 @@ export class S3Storage implements Storage {
 
   async *list(folder: string): AsyncGenerator<StoredObject> {
     for (const query: Bun.S3ListObjectsOptions = { prefix: `${this.#prefix}${folder}/` };;) {
-      const page = await this.#request(0, () => this.#listPage(query));
+      const page = await this.#request(0, () => listPage(this.#client, query));
       for (const { key, lastModified = "" } of page.contents ?? []) {
         yield { name: key.slice(this.#prefix.length), storedAtMs: Date.parse(lastModified) };
       }
@@ -126,11 +132,34 @@ export class S3Storage implements Storage {
     await this.#request(0, () => this.#client.delete(this.#prefix + name).catch(ignoreMissing));
   }
 
-  async #listPage(query: Bun.S3ListObjectsOptions): Promise<Bun.S3ListObjectsResponse> {
-    const answer = await this.#client.list(query);
-    // A proxy's error page must not be mistaken for an empty bucket.
-    if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
-    throw new Error("its answer is not a bucket listing");
+  /**
+   * Whether the bucket keeps deleted objects as old versions, and no lifecycle rule ends them. False if the server does
+   * not tell. Call it after another request has succeeded.
+   */
+  async keepsOldVersions(): Promise<boolean> {
+    const url = new URL(".", this.#client.presign("probe"));
+    const ask = (setting: string): Promise<string> =>
+      askBucket(this.#signer, url, setting, AbortSignal.timeout(SETTING_MS_MAX)).catch(() => "");
+    const [versioning, lifecycle] = await Promise.all([ask("versioning"), ask("lifecycle")]);
+    return versioning.includes("<Status>Enabled<") && !lifecycle.includes("<NoncurrentVersionExpiration>");
+  }
+
+  get #client(): Bun.S3Client {
+    return this.#clients[0]!;
+  }
+
+  /** Only a listing tells. An upload that names the bucket twice succeeds, under a wrong name. */
+  async #findAddressing(): Promise<void> {
+    const errors: unknown[] = [];
+    for (const client of this.#clients) {
+      try {
+        await listPage(client, { prefix: `${this.#prefix}generations/`, maxKeys: 1 });
+        return void (this.#clients = [client]);
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    throw errors.find((error) => LASTING_ERRORS.includes(errorCode(error) ?? "")) ?? errors[0];
   }
 
   #url(name: string): URL {
@@ -141,7 +170,10 @@ export class S3Storage implements Storage {
     for (let attempt = 1;; attempt++) {
       const overdue = new AbortController();
       try {
-        return await answerWithin(send(overdue.signal), ANSWER_MS_MAX + bytes / SLOWEST_BYTES_PER_MS, () => {
+        const answer = this.#clients.length > 1
+          ? this.#findAddressing().then(() => send(overdue.signal))
+          : send(overdue.signal);
+        return await answerWithin(answer, ANSWER_MS_MAX + bytes / SLOWEST_BYTES_PER_MS, () => {
           throw new CellError("UNAVAILABLE", "S3 does not answer");
         });
       } catch (error) {
@@ -169,6 +201,13 @@ export class S3Storage implements Storage {
     if (region === this.#signer.region) return `S3_ENDPOINT must be that of the region ${region}`;
     return `Set S3_REGION to ${region ?? "the bucket's region"} ${REMEDIES[this.source].set}`;
   }
+}
+
+async function listPage(client: Bun.S3Client, query: Bun.S3ListObjectsOptions): Promise<Bun.S3ListObjectsResponse> {
+  const answer = await client.list(query);
+  // A proxy's error page must not be mistaken for an empty bucket.
+  if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
+  throw new Error("its answer is not a bucket listing");
 }
 
 function ignoreMissing(error: unknown): undefined {

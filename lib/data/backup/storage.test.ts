@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { eachInHome } from "../../base/testing/mod.ts";
 import { FolderStorage } from "./folder_storage.ts";
+import { addressingsOf } from "./s3_addressing.ts";
 import { S3Storage } from "./s3_storage.ts";
 import { MemoryStorage } from "./testing/memory_storage.ts";
 import { expectStorageContract } from "./testing/storage_contract.ts";
@@ -42,9 +43,22 @@ test("a wrong endpoint is named as the cause", async () => {
   );
   expect(outcomes).toEqual([
     expect.stringContaining("begin S3_ENDPOINT with http://"),
-    expect.stringContaining("S3_ENDPOINT must not name the bucket"),
+    expect.stringContaining("S3_ENDPOINT must not have the bucket in its path"),
     expect.stringContaining("its endpoint is no URL"),
   ]);
+});
+
+test.each([
+  ["https://s3.eu-west-3.amazonaws.com", "shop", ["host https://shop.s3.eu-west-3.amazonaws.com"]],
+  ["https://s3.eu-west-3.amazonaws.com", "my.shop", ["path https://s3.eu-west-3.amazonaws.com"]],
+  ["https://shop.example.com", "shop", ["path https://shop.example.com", "host https://shop.example.com"]],
+  ["example.com:9000", "shop", ["path example.com:9000", "host https://shop.example.com:9000"]],
+  ["https://example.com/s3", "shop", ["path https://example.com/s3"]],
+  ["http://127.0.0.1:9000", "shop", ["path http://127.0.0.1:9000"]],
+  ["http://[::1]:9000", "shop", ["path http://[::1]:9000"]],
+])("%s may have the bucket %s in the path or in the host", (endpoint, bucket, expected) => {
+  const ways = addressingsOf(endpoint, bucket);
+  expect(ways.map((way) => `${way.virtualHostedStyle ? "host" : "path"} ${way.endpoint}`)).toEqual(expected);
 });
 
 test("without a whole set of credentials there is no client", () => {

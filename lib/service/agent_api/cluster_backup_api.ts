@@ -58,6 +58,8 @@ export interface ClusterBackupApi {
    * place of another backup, and FAILED_PRECONDITION on a node that is no authority.
    */
   startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void>; // @remote
+  /** Warns of the settings of the bucket that this node writes, in a phrase that follows "the backup"; null if all is well. */
+  bucketWarning(): Promise<string | null>; // @remote @idempotent
   /** The host folders that the user has neither included nor excluded, with the services that may write them. */
   undecidedFolders(): Promise<{ path: string; services: string[] }[]>; // @remote @idempotent
   /** Records whether the backup is to have a host folder, or may lack another node's own service. */

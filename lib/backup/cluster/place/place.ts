@@ -3,6 +3,7 @@ import { CellError, compareText, KIB, SECOND } from "../../../base/mod.ts";
 import {
   BackupKey,
   FolderStorage,
+  oldVersionsWarning,
   Repository,
   type Storage,
   storageAt,
@@ -129,6 +130,11 @@ export class Place {
     const name = `${CLUSTER}/probe`;
     await this.#storage.put(name, randomBytes(PROBE_BYTES));
     if (await this.#storage.get(name) === undefined) throw new CellError("DATA_LOSS", "the place loses new objects");
+  }
+
+  /** See `oldVersionsWarning`. */
+  bucketWarning(): Promise<string | null> {
+    return oldVersionsWarning(this.#storage);
   }
 
   /** Lists the states, oldest first. */
