@@ -33,7 +33,8 @@ test("an odd name in a place is no state, or one that reads back, and the newest
     for (const state of states) {
       expect(listedStates([stateName(state)])).toEqual([{ ...state, name: stateName(state) }]);
     }
-    expect(expiredStates(states)).not.toContain(states.at(-1));
+    const ages = Object.fromEntries(states.map(({ name }) => [name, 100 * DAY]));
+    expect(expiredStates(states, ages)).not.toContain(states.at(-1));
   });
 }, SOAK_LIMIT_MS);
 
