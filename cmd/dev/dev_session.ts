@@ -1,10 +1,9 @@
 import { realpathSync, statSync } from "node:fs";
-import { CellError, counted, didYouMean, HOUR, orElse, UsageError } from "../../lib/base/mod.ts";
+import { CellError, counted, didYouMean, HOUR, orElse, shellText, UsageError } from "../../lib/base/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
 import { serviceSource, sourceEntry } from "../../lib/package/mod.ts";
 import { TRACES_VARIABLE } from "../../lib/rpc/recording/mod.ts";
-import { shellText } from "../../lib/schema/json/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";

@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import { CellError, nameList, SECOND, UsageError } from "../../lib/base/mod.ts";
+import { CellError, nameList, SECOND, shellText, UsageError } from "../../lib/base/mod.ts";
 import { nodeVariableWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { type Addition, DATABASES, type FileChange, planAddition, writeChanges } from "../../lib/import/add/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -59,7 +59,7 @@ export function command(): AnyCommand {
         );
       }
       if (dryRun) return say("\nNothing was written.");
-      saySection("Next:", [`cell deploy ${Bun.$.escape(shown("."))} --remote USER@HOST`]);
+      saySection("Next:", [`cell deploy ${shellText(shown("."))} --remote USER@HOST`]);
     });
 }
 

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { shellText } from "../../lib/base/mod.ts";
 import { type Import, planFiles, ProjectFolder, proposeImport, writeFiles } from "../../lib/import/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
@@ -42,7 +43,7 @@ export function command(): AnyCommand {
       const steps = todos.filter(({ isEssential }) => isEssential).flatMap(({ lines = [] }) => lines);
       const remote = [
         ...new Set(steps.filter((line) => SECRETS_COMMAND.test(line))),
-        `cell deploy ${Bun.$.escape(folder)}`,
+        `cell deploy ${shellText(folder)}`,
       ];
       saySection("Next:", [
         ...new Set(steps.filter((line) => ADD_COMMAND.test(line))),

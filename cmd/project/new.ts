@@ -1,5 +1,5 @@
 import { relative } from "node:path";
-import { UsageError } from "../../lib/base/mod.ts";
+import { shellText, UsageError } from "../../lib/base/mod.ts";
 import { createApp, type CreatedService, createEditorSettings, createService } from "../../lib/project/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseServiceName } from "../options/service_name.ts";
@@ -45,7 +45,7 @@ export function command(): AnyCommand {
         ? ["cell check   # also declares the services for each other", "cell dev"]
         : options.app
         ? appSteps(relative(here, folder))
-        : [`cell run ${shown(file)} --watch`, `cell call ${name} greet name=World`];
+        : [`cell run ${shellText(shown(file))} --watch`, `cell call ${name} greet name=World`];
       say(["\nNext:", ...steps].join("\n  "));
     });
 }
@@ -58,7 +58,7 @@ function create(name: string, folder: string, isApp: boolean | undefined): Promi
 
 function appSteps(folder: string): string[] {
   return [
-    ...folder === "" ? [] : [`cd ${Bun.$.escape(folder)}`],
+    ...folder === "" ? [] : [`cd ${shellText(folder)}`],
     "cell dev                           # runs it, and prints the page's URL",
     "cell test",
     "cell check .                       # the types, also between the services",

@@ -1,4 +1,4 @@
-import { shellWord } from "../../lib/base/mod.ts";
+import { shellText } from "../../lib/base/mod.ts";
 import { publicMirrorText, type PublishedRelease } from "../../lib/registry/mod.ts";
 
 /** The number of key digits in the suggested name for the author. */
@@ -18,6 +18,6 @@ export function trustCommandLine(
   const author = `author-${authority.replace("ed25519:", "").slice(0, NAME_DIGITS)}`;
   // Prefer a mirror that is not a local folder, which only this machine can read.
   const mirror = mirrors.find((text) => !text.startsWith("/")) ?? mirrors[0];
-  const option = mirror === undefined ? "" : ` --mirror ${shellWord(publicMirrorText(mirror))}`;
+  const option = mirror === undefined ? "" : ` --mirror ${shellText(publicMirrorText(mirror))}`;
   return { trust: `cell registry trust ${author} ${authority}${option}`, name: `${author}/${service}` };
 }

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { counted, OutcomeError, shellWord } from "../../lib/base/mod.ts";
+import { counted, OutcomeError, shellText } from "../../lib/base/mod.ts";
 import {
   type Amendment,
   existingSigner,
@@ -46,7 +46,7 @@ export async function amend(
 /** Prints which services each mirror lacks, and how to add them. */
 export function sayLacking(updated: PushedHistory["updated"]): void {
   for (const { name, lacking } of updated.filter((one) => one.lacking.length > 0)) {
-    const command = `cell registry publish FOLDER --mirror ${shellWord(name)}`;
+    const command = `cell registry publish FOLDER --mirror ${shellText(name)}`;
     say(`mirror ${name} does not have ${lacking.join(", ")}. To add a service with its source: ${command}`);
   }
 }
@@ -63,7 +63,7 @@ export async function withProposal<T>(sign: () => Promise<T>): Promise<T> {
     const file = `${proposalText(error.proposal).replaceAll(" ", "-")}.proposal`;
     writeFileSync(file, lineText(error.proposal));
     throw new OutcomeError(
-      `${error.message}. Give ${file} to another signer, who runs: cell registry key sign ${file}`,
+      `${error.message}. Give ${file} to another signer, who runs: cell registry key sign ${shellText(file)}`,
       EXIT.failed,
     );
   }

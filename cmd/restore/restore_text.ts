@@ -5,8 +5,7 @@ import {
   type PlannedService,
   type RestorePlan,
 } from "../../lib/backup/cluster/restore/mod.ts";
-import { nameList } from "../../lib/base/mod.ts";
-import { shellText } from "../../lib/schema/json/mod.ts";
+import { nameList, shellText } from "../../lib/base/mod.ts";
 import { localTime } from "../options/time.ts";
 
 /** A restored service, after the command has waited for it. */

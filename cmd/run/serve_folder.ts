@@ -1,4 +1,4 @@
-import { UsageError } from "../../lib/base/mod.ts";
+import { shellText, UsageError } from "../../lib/base/mod.ts";
 import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
 import { buildHere, readBuild } from "../../lib/project/build/mod.ts";
 import {
@@ -22,7 +22,7 @@ import { signalExitCode } from "../process/signal_relay.ts";
 /** Runs `[cell] build` of a folder, and finds what the folder serves. */
 export async function builtSource(folder: string, name: string | undefined): Promise<ServiceSource> {
   if (programSettings(serviceIdentity(folder, name).config).image !== undefined) {
-    throw new UsageError(`an image runs under an agent, and cell run has none. Use: cell dev ${folder}`);
+    throw new UsageError(`an image runs under an agent, and cell run has none. Use: cell dev ${shellText(folder)}`);
   }
   await buildHere(readBuild(folder, { tell: say }), { tell: say });
   return serviceSource(folder, name);

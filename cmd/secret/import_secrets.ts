@@ -1,4 +1,4 @@
-import { nameList, plainName, UsageError } from "../../lib/base/mod.ts";
+import { nameList, plainName, shellText, UsageError } from "../../lib/base/mod.ts";
 import { type AppScope, assertOwn, enterApp } from "../../lib/deploy/app/mod.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { appFolderAround } from "../../lib/project/app/mod.ts";
@@ -38,7 +38,7 @@ export function importCommand(): AnyCommand {
     .action(async (path = ".", { all = false, replace = false, json, ...options }) => {
       const folder = appFolderAround(path);
       if (folder === undefined) {
-        throw new UsageError(`${path} is no application. First run: cell import ${Bun.$.escape(path)}`);
+        throw new UsageError(`${path} is no application. First run: cell import ${shellText(path)}`);
       }
       const { readProjectSecrets } = await import("../../lib/import/mod.ts");
       const { secretOf, outsideFiles } = readProjectSecrets(folder);

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import { MIB, shellWord } from "../../lib/base/mod.ts";
+import { MIB, shellText } from "../../lib/base/mod.ts";
 import { HostShell } from "./host_shell.ts";
 
 test("quoted text and input reach a script unchanged", async () => {
   const text = 'it\'s "$HOME" `id` \\n \\c %s ü\n\tend';
-  expect(await new HostShell().run(`printf %s ${shellWord(text)}; cat`, Buffer.from(text))).toBe(text + text);
+  expect(await new HostShell().run(`printf %s ${shellText(text, "sh")}; cat`, Buffer.from(text))).toBe(text + text);
 });
 
 test("a script ends at its first failure, also with unread input, and its last line is the error", async () => {

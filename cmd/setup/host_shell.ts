@@ -1,4 +1,4 @@
-import { CellError, shellWord } from "../../lib/base/mod.ts";
+import { CellError, shellText } from "../../lib/base/mod.ts";
 import { shareConnection, Ssh, THIS_MACHINE } from "../remote/ssh.ts";
 import { SET_SUDO_PROMPT, SUDO, SUDO_END } from "../remote/sudo_password.ts";
 
@@ -34,7 +34,7 @@ export class HostShell {
    */
   runAsRoot(script: string, input?: Uint8Array): Promise<string> {
     const lines = [
-      `script=${shellWord(`${PREAMBLE}; ${BEGIN}\n${script}`)}`,
+      `script=${shellText(`${PREAMBLE}; ${BEGIN}\n${script}`, "sh")}`,
       `[ "$(id -u)" != 0 ] || exec /bin/sh -c "$script"`,
       `command -v sudo >/dev/null || { echo "$(id -un) is not root, and there is no sudo. Log in as root" >&2; exit 1; }`,
       `exec ${SUDO} /bin/sh -c "$script"`,

@@ -1,5 +1,5 @@
 /** The steps that give a new machine a sandbox and container images. Setup goes on if they fail. */
-import { shellWord, toCellError } from "../../lib/base/mod.ts";
+import { shellText, toCellError } from "../../lib/base/mod.ts";
 import { APPARMOR_FILE, appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP } from "../../lib/host/sandbox/mod.ts";
 import { type HostShell } from "./host_shell.ts";
 import { AGENT_USER, UNIT } from "../remote/setup_layout.ts";
@@ -76,7 +76,7 @@ export function planLateSteps(facts: PackageFacts): OptionalStep[] {
     title: `copy bubblewrap to ${path}, with the AppArmor profile ${profileFile}, so that images run`,
     // Load the profile first: without it, the copy cannot create a sandbox.
     script: `original=$(command -v bwrap) || { echo "bubblewrap is not installed" >&2; exit 1; }
-printf '%s\\n' ${appArmorProfile(path, profileName).map(shellWord).join(" ")} > ${profileFile}
+printf '%s\\n' ${appArmorProfile(path, profileName).map((line) => shellText(line, "sh")).join(" ")} > ${profileFile}
 apparmor_parser -r ${profileFile} || { rm -f ${profileFile} ${path}; exit 1; }
 ${copyBubblewrapCommand('"$original"', `"$(id -g ${AGENT_USER})"`)}`,
     remedy: "Follow the line `images` of `cell doctor`",
@@ -105,7 +105,7 @@ function installStep(manager: string, name: string, isFirst: boolean): OptionalS
     "export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1",
     // A new image has no lists, or stale ones. One broken source fails the update, and the install may still work.
     ...manager === "apt-get" && isFirst
-      ? [`timeout ${APT_SECONDS_MAX} /bin/sh -c ${shellWord(APT_UPDATE)} || true`]
+      ? [`timeout ${APT_SECONDS_MAX} /bin/sh -c ${shellText(APT_UPDATE, "sh")} || true`]
       : [],
     install,
   ];
@@ -121,7 +121,7 @@ function appArmorStep(bwrap: string): OptionalStep {
     title: `allow user namespaces for bubblewrap with the AppArmor profile ${APPARMOR_FILE}`,
     // The package may have brought a profile. A profile that does not load would fail AppArmor's unit at each boot.
     script: `[ -n "$(${PACKAGE_PROBES.restrictedBwrap})" ] || exit 0
-printf '%s\\n' ${appArmorProfile(bwrap).map(shellWord).join(" ")} > ${APPARMOR_FILE}
+printf '%s\\n' ${appArmorProfile(bwrap).map((line) => shellText(line, "sh")).join(" ")} > ${APPARMOR_FILE}
 apparmor_parser -r ${APPARMOR_FILE} || { rm ${APPARMOR_FILE}; exit 1; }`,
     remedy: "Follow the line `sandbox` of `cell doctor`",
   };

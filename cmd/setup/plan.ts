@@ -1,6 +1,6 @@
 /** Decides what `cell setup` does, from the facts of a machine. It has no I/O, so `--dry-run` shows the real steps. */
 import { dirname } from "node:path";
-import { CellError, shellWord } from "../../lib/base/mod.ts";
+import { CellError, shellText } from "../../lib/base/mod.ts";
 import { GOSSIP_PORT, NODE_PORT, type NodeSettings } from "../../lib/host/home/mod.ts";
 import type { Binary } from "./find_binary.ts";
 import { AS_AGENT, type HostFacts, NODE_FILE } from "./host_facts.ts";
@@ -81,7 +81,7 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
       // Fail if `node.toml` exists but is unreadable. The earlier inspection cannot tell that from a missing file,
       // which this step would overwrite.
       `[ ! -e ${NODE_FILE} ] || ${AS_AGENT} cat ${NODE_FILE} >/dev/null`,
-      `printf %s ${shellWord(config.text)} | ${AS_AGENT} ${writeFile(`"$(realpath ${NODE_FILE})"`, "600")}`,
+      `printf %s ${shellText(config.text, "sh")} | ${AS_AGENT} ${writeFile(`"$(realpath ${NODE_FILE})"`, "600")}`,
     );
   }
   const isRestarting = needsRestart(facts.unit);
@@ -90,7 +90,7 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
     add(
       `write ${UNIT_FILE}`,
       ...isRestarting ? [markPending("unit")] : [],
-      `printf %s ${shellWord(UNIT_TEXT)} | ${writeFile(UNIT_FILE, "644")}`,
+      `printf %s ${shellText(UNIT_TEXT, "sh")} | ${writeFile(UNIT_FILE, "644")}`,
       "systemctl daemon-reload",
     );
   }

@@ -1,7 +1,7 @@
 import { type Binary, PLATFORM_SCRIPT } from "../setup/find_binary.ts";
 import { HostShell } from "../setup/host_shell.ts";
 import { AGENT_BINARY, COMMAND_BINARY } from "../remote/setup_layout.ts";
-import { CellError, MIB, shellWord } from "../../lib/base/mod.ts";
+import { CellError, MIB, shellText } from "../../lib/base/mod.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The output of `cell __upgrade install`. */
@@ -54,7 +54,7 @@ export async function upgradeOverSsh(host: string, target: Target): Promise<void
   const { bytes, sha256 } = await target.binaryFor(platform);
   const sizeMib = Math.ceil(bytes.length / MIB);
   const script = `trap '' HUP PIPE
-${ownHome === undefined ? "" : `export CELL_HOME=${shellWord(ownHome)}`}
+${ownHome === undefined ? "" : `export CELL_HOME=${shellText(ownHome, "sh")}`}
 folder=$(mktemp -d /var/tmp/cell-upgrade.XXXXXX); trap 'rm -rf "$folder"' EXIT
 no_space() {
   echo "writing to $1 has failed: the upgrade needs ${sizeMib} MiB there. Nothing was changed" >&2; exit 1

@@ -117,7 +117,7 @@ export {
 export * from "./unreachable_nodes.ts";
 export * from "./variable_template.ts";
 export { isSecretPlaceholder, withSecrets, withSecretWords } from "./secret_placeholder.ts";
-export { shellWord } from "./shell_word.ts";
+export { type ShellQuote, shellText } from "./shell_quoting.ts";
 export { hasUsualQuoting, isShellCall, openQuoteOf } from "./shell_script.ts";
 export * from "./host_mount.ts";
 export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_features.ts";

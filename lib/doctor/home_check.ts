@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, readdirSync, statfsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { counted, MIB, succeeds } from "../base/mod.ts";
+import { counted, MIB, shellText, succeeds } from "../base/mod.ts";
 import { home, sudoCommand } from "../host/home/mod.ts";
 import { effectiveUserId } from "../host/sys/mod.ts";
 import { type CheckResult, fail, ok, warn } from "./check.ts";
@@ -23,7 +23,10 @@ export function examineHome(path: string): CheckResult {
   if (!stat.isDirectory()) return fail(`${folder} is no folder`, "move it away, or set CELL_HOME to a folder");
   if (folder === path && stat.uid !== effectiveUserId()) return foreign(path, stat.uid);
   if (!isWritable(folder)) {
-    return fail(`${folder} cannot be written`, `\`chmod u+rwx ${folder}\`, or set CELL_HOME to a folder that is yours`);
+    return fail(
+      `${folder} cannot be written`,
+      `\`chmod u+rwx ${shellText(folder)}\`, or set CELL_HOME to a folder that is yours`,
+    );
   }
   if (folder !== path) return ok(`${path} (will be created)`);
   return ok(path);
@@ -35,7 +38,9 @@ export function examineRunFolder(path: string): CheckResult {
   const { mode, uid } = statSync(path);
   const shown = (mode & 0o777).toString(8).padStart(4, "0");
   if (uid !== effectiveUserId()) return foreign(path, uid);
-  if ((mode & FOREIGN_BITS) !== 0) return fail(`${path} has mode ${shown}, open to others`, `\`chmod 700 ${path}\``);
+  if ((mode & FOREIGN_BITS) !== 0) {
+    return fail(`${path} has mode ${shown}, open to others`, `\`chmod 700 ${shellText(path)}\``);
+  }
   const sockets = readdirSync(path).filter((name) => name.endsWith(".sock")).length;
   return ok(`${path}, mode ${shown}, ${counted(sockets, "socket")}`);
 }

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { DAY } from "../base/mod.ts";
+import { DAY, shellText } from "../base/mod.ts";
 import { type CheckResult, fail, ok, warn } from "./check.ts";
 
 /**
@@ -21,7 +21,7 @@ export function examineKeyFiles(folder: string): CheckResult {
   const mode = (modeOf(first) & 0o777).toString(8).padStart(4, "0");
   return fail(
     `${first} has mode ${mode}: others can read it`,
-    `chmod -R go= ${folder}; if somebody may have read a key: cell members remove this node, and join again`,
+    `chmod -R go= ${shellText(folder)}; if somebody may have read a key: cell members remove this node, and join again`,
   );
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { CellError, tolerating } from "../base/mod.ts";
+import { CellError, shellText, tolerating } from "../base/mod.ts";
 import { CONFIG_FILE } from "../package/mod.ts";
 import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, surveyCompose } from "./compose/mod.ts";
 import { withDatabases } from "./databases/mod.ts";
@@ -100,7 +100,7 @@ function fromFile(project: ProjectFolder, given: string): Import {
     return { ...whole, files, kind: kind.name, from, composeFile: kind === COMPOSE ? from : undefined };
   }
   if (kinds.length > 0) throw refused("found no program to run. Write its command into a Procfile, and import that");
-  if (named(basename(from)).length > 0) throw refused(`import its folder: cell import ${Bun.$.escape(dirname(given))}`);
+  if (named(basename(from)).length > 0) throw refused(`import its folder: cell import ${shellText(dirname(given))}`);
   throw refused(`expected a file such as ${firstMarkers()}`);
 }
 

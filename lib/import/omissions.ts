@@ -1,6 +1,6 @@
 /** Names the programs, services and packages of a project that its import does not deploy. */
 import { join, relative } from "node:path";
-import { CellError, nameList, tolerating } from "../base/mod.ts";
+import { CellError, nameList, shellText, tolerating } from "../base/mod.ts";
 import { COMPOSE, DOCKERFILE, surveyCompose } from "./compose/mod.ts";
 import { MKDOCS_KIND, PROCFILE, workspaceOf } from "./languages/mod.ts";
 import { type Import, ProjectFolder, type ProjectKind, type Todo } from "./proposal/mod.ts";
@@ -160,10 +160,10 @@ function markersOf(project: ProjectFolder, folder: string, kinds: readonly Proje
 }
 
 function importCommand({ path }: ProjectFolder, file: string): string {
-  return ["cell import", shown(path), "--from", Bun.$.escape(file)].filter((word) => word !== "").join(" ");
+  return ["cell import", shown(path), "--from", shellText(file)].filter((word) => word !== "").join(" ");
 }
 
 function shown(path: string): string {
   const folder = relative(".", path).replace(/^-/, "./-");
-  return folder && Bun.$.escape(folder);
+  return folder && shellText(folder);
 }

@@ -1,6 +1,6 @@
 import { accessSync, constants, openSync, readSync, type Stats, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { attempting, CellError, errorCode } from "../base/mod.ts";
+import { attempting, CellError, errorCode, shellText } from "../base/mod.ts";
 import { effectiveUserId, ownedFile } from "../host/sys/mod.ts";
 import { notAState } from "./state_errors.ts";
 
@@ -20,7 +20,7 @@ export function checkFolder(path: string): void {
     throw new CellError("FAILED_PRECONDITION", `opening ${path}: there is no folder ${folder}. Run cell init.`);
   }
   assertOwn(folder, found);
-  assertWritable(folder, found, OWNER_WRITES_AND_ENTERS, `chmod u+rwx ${folder}`);
+  assertWritable(folder, found, OWNER_WRITES_AND_ENTERS, `chmod u+rwx ${shellText(folder)}`);
 }
 
 /** Returns whether a state file exists at `path`. Throws if the file there cannot be a usable state. */
@@ -29,7 +29,7 @@ export function checkFile(path: string): "present" | "missing" {
   if (found === undefined) return "missing";
   if (!found.isFile()) throw notAState(path, "it is not a file");
   assertOwn(path, found);
-  assertWritable(path, found, OWNER_WRITES, `chmod u+w ${path}`);
+  assertWritable(path, found, OWNER_WRITES, `chmod u+w ${shellText(path)}`);
   // Cell creates the file atomically, so a valid one is never empty.
   if (found.size === 0) throw notAState(path, "it is empty");
   if (found.size < MAGIC.length || beginningOf(path, MAGIC.length).toString("latin1") !== MAGIC) {

@@ -1,4 +1,4 @@
-import { type ShellQuote, shellText } from "../../../lib/schema/json/mod.ts";
+import { type ShellQuote, shellText } from "../../../lib/base/mod.ts";
 import { type Candidate, complete } from "./candidates.ts";
 import { readTypedLine } from "./typed_line_parser.ts";
 import type { Program } from "../../command/command.ts";

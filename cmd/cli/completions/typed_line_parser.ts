@@ -1,4 +1,4 @@
-import type { ShellQuote } from "../../../lib/schema/json/mod.ts";
+import type { ShellQuote } from "../../../lib/base/mod.ts";
 
 /** Matches quoted text up to the closing quote. `$'` and `"` allow backslash escapes. */
 const INSIDE: Record<Exclude<ShellQuote, "">, RegExp> = {

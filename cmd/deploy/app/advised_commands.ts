@@ -1,8 +1,8 @@
 /** The commands that messages advise for an application. Each names the same stage and cluster as this command. */
+import { shellText } from "../../../lib/base/mod.ts";
 import { enterApp, shownPath } from "../../../lib/deploy/app/mod.ts";
 import { isServiceName } from "../../../lib/host/home/mod.ts";
 import { dataSettings } from "../../../lib/package/mod.ts";
-import { shellText } from "../../../lib/schema/json/mod.ts";
 import { remoteSession } from "../../remote/current_session.ts";
 
 /** The command that rolls back the application at `path`. */

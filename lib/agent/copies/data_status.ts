@@ -1,6 +1,6 @@
 import { lstatSync } from "node:fs";
 import { join } from "node:path";
-import { counted, nameList, orElse, takeoverAdvice } from "../../base/mod.ts";
+import { counted, nameList, orElse, shellText, takeoverAdvice } from "../../base/mod.ts";
 import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
@@ -233,7 +233,7 @@ function forkAdvice(service: string, folder: string): string {
     `First compare them on that node with the present data, which \`cell data pull ${service} NEW_FOLDER\` fetches, ` +
     "and add what is missing through the service. " +
     `Then move the set-aside folder out of ${folderOf(folder)}, which clears this finding. ` +
-    `Only to give up the present data, run \`cell data push ${service} ${folder}\` before that move: ` +
+    `Only to give up the present data, run \`cell data push ${service} ${shellText(folder)}\` before that move: ` +
     "it replaces all of the service's data, and sets aside every write since the histories split";
 }
 

@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { orElse, toCellError } from "../../base/mod.ts";
+import { orElse, shellText, toCellError } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
 import { resolveInRoot } from "../../image/store/mod.ts";
 import { imageOfPackage } from "../../package/mod.ts";
@@ -76,7 +76,7 @@ function findingsOf(service: string, sha256: string, found: readonly UnsavedData
   );
   const line = `volumes = [${[...others, ...mountable].map((path) => JSON.stringify(path)).join(", ")}]`;
   return found.map(({ folder, file }) => {
-    const tar = (flag: string): string => `cell exec ${service} -- tar -${flag}C ${Bun.$.escape(folder)}`;
+    const tar = (flag: string): string => `cell exec ${service} -- tar -${flag}C ${shellText(folder)}`;
     const advice = mountable.includes(folder)
       ? `A new volume starts without the present files, so save them first: ${tar("c")} . >saved.tar. ` +
         `Then write below [cell]: ${line}. Deploy that with --yes, and bring the files back: ${tar("x")} <saved.tar`

@@ -1,6 +1,6 @@
 import { mkdir, open, readdir, readFile, realpath, rename, rm, rmdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { CellError, errorCode, KeyedMutex } from "../../base/mod.ts";
+import { CellError, errorCode, KeyedMutex, shellText } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import type { Storage, StoredObject } from "./storage.ts";
 
@@ -66,7 +66,9 @@ export class FolderStorage implements Storage {
   #inRoot<T>(work: () => Promise<T>): Promise<T> {
     return ONE_CALL.run("", async () => {
       const real = await realpath(this.root).catch(ignoreMissing);
-      if (real === undefined) throw unusable(`the folder does not exist. Mount its disk, or: mkdir -p ${this.root}`);
+      if (real === undefined) {
+        throw unusable(`the folder does not exist. Mount its disk, or: mkdir -p ${shellText(this.root)}`);
+      }
       if (`${real}/`.startsWith(`${await realpath(home()).catch(home)}/`)) {
         throw unusable("the folder is in Cell's home, and would be lost with it. Name another one");
       }

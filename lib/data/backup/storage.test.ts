@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { eachInHome } from "../../base/testing/mod.ts";
+import { eachInHome, rejection } from "../../base/testing/mod.ts";
 import { FolderStorage } from "./folder_storage.ts";
 import { addressingsOf } from "./s3_addressing.ts";
 import { S3Storage } from "./s3_storage.ts";
@@ -19,6 +19,13 @@ test("a missing folder is not made, and does not pass for an empty one", async (
   await expect(storage.put("a/b", new Uint8Array(1))).rejects.toThrow("Mount its disk");
   await expect(Array.fromAsync(storage.list("a"))).rejects.toThrow("Mount its disk");
   expect(existsSync(join(root, "usb"))).toBe(false);
+});
+
+test("the advice for a missing folder makes that folder, whatever its name", async () => {
+  const storage = new FolderStorage(join(root, "Ann's Disk/$cell"));
+  const { message } = await rejection(storage.get("a/b"));
+  Bun.spawnSync(["sh", "-c", message.slice(message.indexOf("mkdir"))], { cwd: root });
+  expect(await storage.get("a/b")).toBeUndefined();
 });
 
 test("a folder in the home is refused, also through a link", async () => {

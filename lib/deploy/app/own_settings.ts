@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { CellError, prefixedName, tolerating } from "../../base/mod.ts";
+import { CellError, prefixedName, shellText, tolerating } from "../../base/mod.ts";
 import { configFile, serviceIdentity, sourceFolder } from "../../package/mod.ts";
 import { appFolderAround, readApp } from "../../project/app/mod.ts";
 import type { Release } from "../model/mod.ts";
@@ -23,6 +23,6 @@ export function assertOwnSettings({ source, name }: Release): void {
   throw new CellError(
     "INVALID_ARGUMENT",
     `deploying ${source}: the settings of ${service.name} are in ${shownPath(configFile(service.folder))}, and would ` +
-      `be lost. Nothing was changed. Deploy the application: cell deploy ${Bun.$.escape(shownPath(app.folder))}`,
+      `be lost. Nothing was changed. Deploy the application: cell deploy ${shellText(shownPath(app.folder))}`,
   );
 }

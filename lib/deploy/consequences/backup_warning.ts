@@ -1,5 +1,4 @@
-import { SECOND, toCellError } from "../../base/mod.ts";
-import { shellText } from "../../schema/json/mod.ts";
+import { SECOND, shellText, toCellError } from "../../base/mod.ts";
 import { connectToAgent, placedOwner } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { addressPrefix, orElse } from "../../base/mod.ts";
+import { addressPrefix, orElse, shellText } from "../../base/mod.ts";
 import { findAbove } from "../../host/file_trust/mod.ts";
 import { buildVariables } from "../../project/build/mod.ts";
 import {
@@ -45,7 +45,9 @@ export function unreadAppEnvFiles(
 
 function warningOf(service: string, path: string): string {
   const shown = relative(process.cwd(), path);
-  return `${shown} is neither packed nor read. To give its variables to the service: cell secret set ${service} --env-file ${shown}`;
+  return `${shown} is neither packed nor read. To give its variables to the service: cell secret set ${service} --env-file ${
+    shellText(shown)
+  }`;
 }
 
 /** Whether the settings, the build or Cell provide each variable that has a value in a file. Throws if it is malformed. */

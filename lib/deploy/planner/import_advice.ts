@@ -1,6 +1,6 @@
 /** Points the user of a project without settings to `cell import`. */
 import { existsSync } from "node:fs";
-import { CellError, tolerating } from "../../base/mod.ts";
+import { CellError, shellText, tolerating } from "../../base/mod.ts";
 import { configFile, serviceSource } from "../../package/mod.ts";
 import { type DeploySource, report, type Reporter } from "../model/mod.ts";
 
@@ -16,7 +16,7 @@ export async function withImportAdvice(
   if (typeof source !== "string" || !existsSync(`${source}/`) || existsSync(configFile(source))) return await deploy();
   const { markersIn, processListsIn, ProjectFolder, proposeImport } = await import("../../import/mod.ts");
   const project = new ProjectFolder(source);
-  const command = source === "." ? "cell import" : `cell import ${Bun.$.escape(source)}`;
+  const command = source === "." ? "cell import" : `cell import ${shellText(source)}`;
   for (const file of processListsIn(project)) {
     report(reporter, "processes-ignored", undefined, `a deploy ignores ${file}. To run all that it lists: ${command}`);
   }

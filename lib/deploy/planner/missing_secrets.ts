@@ -1,4 +1,4 @@
-import { CellError, counted, plainName, withReason } from "../../base/mod.ts";
+import { CellError, counted, plainName, shellText, withReason } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { appFolderAround } from "../../project/app/mod.ts";
 import { shownPath } from "../app/mod.ts";
@@ -36,7 +36,7 @@ async function composeAdvice(draft: Draft, source: string | undefined): Promise<
   if (!folder) return [];
   const { hasComposeFile } = await import("../../import/mod.ts");
   if (!hasComposeFile(folder)) return [];
-  const command = `cell secret import ${Bun.$.escape(shownPath(folder))}${placeOptions(draft)}`;
+  const command = `cell secret import ${shellText(shownPath(folder))}${placeOptions(draft)}`;
   return [`Or take them all from where the Compose file has them:\n  ${command}`];
 }
 

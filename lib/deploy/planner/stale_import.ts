@@ -1,6 +1,6 @@
 /** Compares a project's `cell.toml` files with the Compose file, Procfile or Dockerfile from which they were imported. */
 import { basename, join } from "node:path";
-import { CellError, nameList, SECOND, tolerating } from "../../base/mod.ts";
+import { CellError, nameList, SECOND, shellText, tolerating } from "../../base/mod.ts";
 import {
   type Import,
   planFiles,
@@ -65,7 +65,7 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
   if (services.every(({ state }) => state === "new")) return none;
 
   const shown = (path: string): string => shownPath(join(folder, path));
-  const command = `cell import${shown(".") === "." ? "" : ` ${Bun.$.escape(shown("."))}`} --dry-run`;
+  const command = `cell import${shown(".") === "." ? "" : ` ${shellText(shown("."))}`} --dry-run`;
   const list = shown(composeFile ?? from);
   const warnings = services.filter(({ state }) => state === "new").map(({ path }) =>
     `${list} has a service that is not deployed, because there is no ${shown(path)}. To see that file: ${command}`

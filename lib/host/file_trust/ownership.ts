@@ -3,7 +3,7 @@ import { release } from "node:os";
 import { dirname } from "node:path";
 import { effectiveUserId } from "../sys/mod.ts";
 import { describeUser, hasOnly } from "./user_accounts.ts";
-import { orElse, succeeds } from "../../base/mod.ts";
+import { orElse, shellText, succeeds } from "../../base/mod.ts";
 
 const ROOT = 0;
 /** Masks for the permission bits of the group and of others. */
@@ -63,7 +63,7 @@ function objectionTo(path: string, stats: Stats, users: ReadonlySet<number>): Ob
  */
 function closing(path: string, users: ReadonlySet<number>): string | undefined {
   const { uid, mode } = statSync(path);
-  return users.has(uid) && (mode & STICKY) === 0 ? `chmod -R go-w ${path}` : undefined;
+  return users.has(uid) && (mode & STICKY) === 0 ? `chmod -R go-w ${shellText(path)}` : undefined;
 }
 
 /** Returns the warning for a skipped path, with the reason and any command that fixes it. */

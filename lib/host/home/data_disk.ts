@@ -14,7 +14,7 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { CellError, orElse, succeeds } from "../../base/mod.ts";
+import { CellError, orElse, shellText, succeeds } from "../../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
 import { assertDiskAnswers } from "./hung_disks.ts";
@@ -32,7 +32,7 @@ export function checkDataDisk(service: string): void {
   if (isUnmounted(service, folder)) {
     throw new CellError(
       "UNAVAILABLE",
-      `its files are on ${recorded}, which is not mounted. Mount it, or to start without them: rm ${record}`,
+      `its files are on ${recorded}, which is not mounted. Mount it, or to start without them: rm ${shellText(record)}`,
     );
   }
   const mountPoint = mountPointOf(folder);

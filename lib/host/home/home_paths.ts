@@ -1,7 +1,7 @@
 import { mkdirSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CellError, type Code, errorCode, orElse, orThrow } from "../../base/mod.ts";
+import { CellError, type Code, errorCode, orElse, orThrow, shellText } from "../../base/mod.ts";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 import { assertDiskAnswers } from "./hung_disks.ts";
@@ -283,7 +283,7 @@ function inspect(path: string, forbiddenBits: number, homePath: string = home())
     throw new CellError(
       "PERMISSION_DENIED",
       `using ${path}: its mode ${octal(found.mode & 0o777)} lets other users in, who could put something else in ` +
-        `its place. Expected ${octal(DIRECTORY_MODE)}: run chmod 700 ${path}`,
+        `its place. Expected ${octal(DIRECTORY_MODE)}: run chmod 700 ${shellText(path)}`,
     );
   }
   return "fine";

@@ -1,3 +1,5 @@
+import { shellText } from "../../base/mod.ts";
+
 /** The file of the profile for bubblewrap. */
 export const APPARMOR_FILE = "/etc/apparmor.d/bwrap";
 
@@ -16,7 +18,7 @@ export const OWN_BUBBLEWRAP = {
 
 /** The command that makes or renews the copy. Only `group` may run it, so other users stay under Ubuntu's restriction. */
 export function copyBubblewrapCommand(original: string, group: string): string {
-  return `install -D -m 750 -g ${group} ${original} ${OWN_BUBBLEWRAP.path}`;
+  return `install -D -m 750 -g ${group} ${shellText(original)} ${OWN_BUBBLEWRAP.path}`;
 }
 
 /**

@@ -129,7 +129,7 @@ test("a program's own login is generated, and is never a fixed name", () => {
 });
 
 test.each([
-  ['env_file: "a;b"', '--env-file "a;b"'],
+  ['env_file: "a;b"', "--env-file a\\;b"],
   [`environment: { VIRTUAL_HOST: 'a"b' }`, `hosts = ['a"b']`],
   ['volumes: ["v:/v:ro"]', "/v is writable"],
   ["depends_on: [b]", "depends_on b is not carried over"],

@@ -1,4 +1,5 @@
 import { basename, dirname } from "node:path";
+import { shellText } from "../../base/mod.ts";
 import type { OtherFile, ProjectFolder } from "../proposal/mod.ts";
 import { isCommitted } from "./committed_files.ts";
 import { chosenFiles, ComposeFiles } from "./compose_files.ts";
@@ -65,7 +66,7 @@ export function openContext(project: ProjectFolder, marker: string): Context {
   for (const other of project.list(".").filter((name) => /compose\b.*\.ya?ml$/.test(name) && !files.names.has(name))) {
     notes.mention(
       undefined,
-      `${other} is not read. To merge it, import with COMPOSE_FILE=${marker}:${Bun.$.escape(other)}`,
+      `${other} is not read. To merge it, import with COMPOSE_FILE=${marker}:${shellText(other)}`,
     );
   }
   return { project, name, root, sitePort: templatePort(text), notes, passwords, otherFiles: [], proxyGuards: [] };

@@ -1,4 +1,4 @@
-import { CLUSTER_SERVICES } from "../../base/mod.ts";
+import { CLUSTER_SERVICES, shellText } from "../../base/mod.ts";
 import { SERVICE_NAME } from "../../package/mod.ts";
 import { validName } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
@@ -68,7 +68,7 @@ function isActive({ notes, root }: Context, key: string, entry: Entry): boolean 
     notes.demand(
       entry.get("profiles").at,
       `${key} is left out, because it has profiles. To have it, import with COMPOSE_PROFILES=${
-        Bun.$.escape(profiles[0]!)
+        shellText(profiles[0]!)
       }`,
     );
     return false;
@@ -132,7 +132,7 @@ function readEnvironment({ project, notes, passwords }: Context, service: string
       notes.demand(
         item.at,
         `${service}: the env_file ${file} does not exist. Once it does, run`,
-        `cell secret set ${service} --env-file ${Bun.$.escape(file)} --new`,
+        `cell secret set ${service} --env-file ${shellText(file)} --new`,
       );
     }
     const variables = item.origin.variables.or((name) => env.get(name)?.text);

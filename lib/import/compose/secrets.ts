@@ -1,6 +1,6 @@
 import { posix, relative } from "node:path";
 
-import { CellError, nameList, tolerating } from "../../base/mod.ts";
+import { CellError, nameList, shellText, tolerating } from "../../base/mod.ts";
 import type { ProjectFolder, Proposal } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
@@ -128,9 +128,9 @@ export function chooseSecrets(context: Context, services: readonly Service[]): S
 function noteCommand({ project, passwords, notes }: Context, { names, generated }: Secrets, taken: Password[]): void {
   // Without these variables, the command would read other files than the import has.
   const variables = ["COMPOSE_FILE", "COMPOSE_PROFILES"].filter((name) => process.env[name])
-    .map((name) => `${name}=${Bun.$.escape(process.env[name]!)}`);
+    .map((name) => `${name}=${shellText(process.env[name]!)}`);
   const folder = relative(".", project.path).replace(/^-/, "./-");
-  const command = [...variables, "cell secret import", ...folder ? [Bun.$.escape(folder)] : []].join(" ");
+  const command = [...variables, "cell secret import", ...folder ? [shellText(folder)] : []].join(" ");
   const byPlace = Map.groupBy(
     taken,
     ({ name, value, at }) => (passwords.outside.sourceOf(name, value!)?.at ?? at!).replace(/:\d+$/, ""),

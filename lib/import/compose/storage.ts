@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, join, posix, relative } from "node:path";
-import { nameList, orElse } from "../../base/mod.ts";
+import { nameList, orElse, shellText } from "../../base/mod.ts";
 import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
@@ -286,8 +286,8 @@ function demandData({ notes }: Context, { name }: Service, { source, target, ent
   notes.demand(
     entry.at,
     `${name}: ${target} starts without the files of ${source}. To keep them, set the old passwords before the deploy, stop the container, and after the deploy run`,
-    `mkdir -p ${Bun.$.escape(`${folder}/volumes${target}`)}`,
-    `cp -a -- ${path.replace(/[^~/].*/s, Bun.$.escape)}/. ${Bun.$.escape(`${folder}/volumes${target}`)}`,
+    `mkdir -p ${shellText(`${folder}/volumes${target}`)}`,
+    `cp -a -- ${path.replace(/[^~/].*/s, (rest) => shellText(rest))}/. ${shellText(`${folder}/volumes${target}`)}`,
     pushCommand(name),
   );
 }

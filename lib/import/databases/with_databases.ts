@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import { nameList } from "../../base/mod.ts";
+import { nameList, shellText } from "../../base/mod.ts";
 import { composeBeside, type SurveyedService } from "../compose/mod.ts";
 import { usedFolders } from "../languages/mod.ts";
 import {
@@ -45,7 +45,7 @@ export function withDatabases(project: ProjectFolder, own: Proposal, compose?: C
   const members = base.files.filter(isProgram);
   const programs = found.map((program, index) => ({ ...program, file: members[index]! }));
   const folder = relative(".", project.path).replace(/^-/, "./-");
-  const importCommand = beside && `cell secret import${folder && ` ${Bun.$.escape(folder)}`}`;
+  const importCommand = beside && `cell secret import${folder && ` ${shellText(folder)}`}`;
   const files = new Map(base.files.map((file) => [file, file]));
   const choices = [...base.choices];
   let todos = [...base.todos];
@@ -57,7 +57,7 @@ export function withDatabases(project: ProjectFolder, own: Proposal, compose?: C
     const connection = connect(facts, {
       peers,
       hasOwnFile: programs.length === 1 && listOf(file, "writable").some((path) => DATABASE_FILE.test(path)),
-      addCommand: (engine) => `${folder && `cd ${Bun.$.escape(folder)} && `}cell add ${engine}${names}`,
+      addCommand: (engine) => `${folder && `cd ${shellText(folder)} && `}cell add ${engine}${names}`,
     });
     files.set(file, withConnection(file, connection, peers.map((peer) => peer.name)));
     todos = [...todos.flatMap((todo) => withoutSecrets(todo, program, connection, importCommand)), ...connection.todos];

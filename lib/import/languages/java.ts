@@ -1,4 +1,5 @@
 import { basename, dirname, join } from "node:path";
+import { shellText } from "../../base/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { BUILD_FOLDER, type Command, type Language, type Recipe, when } from "./recipe.ts";
@@ -129,7 +130,7 @@ function withMaven(project: ProjectFolder, { folder, text, sources }: Module): P
     "clean",
     "package",
   ];
-  const target = Bun.$.escape(join(folder, "target"));
+  const target = shellText(join(folder, "target"), "sh");
   if (text.includes("quarkus")) return { ...quarkus(run, target), output: "target" };
   if (/spring-boot-maven-plugin|maven-shade-plugin|jar-with-dependencies|micronaut-maven/.test(text)) {
     return { ...largestJar(run, target), output: "target" };
@@ -150,7 +151,7 @@ function withGradle(project: ProjectFolder, { folder, text, sources }: Module): 
   const run = (
     task: string,
   ): Command => [...tool, "--no-daemon", "clean", `${folder === "." ? "" : `:${folder}`}:${task}`];
-  const build = Bun.$.escape(join(folder, "build"));
+  const build = shellText(join(folder, "build"), "sh");
   if (text.includes("quarkus")) return { ...quarkus(run("quarkusBuild"), build), output: "build" };
   if (/org\.springframework\.boot|spring\.boot/.test(text)) {
     return { ...largestJar(run("bootJar"), `${build}/libs`), output: "build" };

@@ -1,3 +1,4 @@
+import { shellText } from "../../base/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { withAssignedAddress } from "./listen_address.ts";
@@ -79,7 +80,7 @@ function entryLine({ project, main, manager, scripts }: NpmProject): string {
   const names = ["server.js", ...main === undefined ? [] : [main], "index.js", "app.js", "src/index.js"];
   const entry = [...names, ...when(manager === "bun", "index.ts", "src/index.ts")]
     .find((name) => project.hasFile(name) || (name === main && name.includes("/") && scripts.has("build")));
-  return entry === undefined ? "" : `${manager === "bun" ? "bun" : "node"} ${Bun.$.escape(entry)}`;
+  return entry === undefined ? "" : `${manager === "bun" ? "bun" : "node"} ${shellText(entry, "sh")}`;
 }
 
 function ownServer(npm: NpmProject, script: string, sources: readonly Source[]): Recipe {

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from "node:path";
-import { shellText } from "../../schema/json/mod.ts";
+import { shellText } from "../../base/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { DjangoProduction } from "./python_django.ts";
 import { when } from "./recipe.ts";
@@ -75,7 +75,7 @@ function streamlit(sources: readonly Source[]): PythonServer | undefined {
   return entry && {
     title: "Streamlit",
     root: ".",
-    line: `streamlit run ${/^[\w./-]+$/.test(entry.path) ? entry.path : `'${shellText(entry.path, "'")}'`}`,
+    line: `streamlit run ${shellText(entry.path, "sh")}`,
     packages: ["streamlit"],
   };
 }

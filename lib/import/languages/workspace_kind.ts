@@ -1,4 +1,5 @@
 import { basename, join, relative } from "node:path";
+import { shellText } from "../../base/mod.ts";
 import {
   ProjectFolder,
   type ProjectKind,
@@ -66,9 +67,7 @@ function inFolder(source: string, proposal: Proposal): Proposal {
       ...todo,
       at: join(source, todo.at ?? "package.json"),
       ...todo.lines && {
-        lines: todo.lines.map((line) =>
-          line.replace(/(?<=--env-file )\S+/, (file) => Bun.$.escape(join(source, file)))
-        ),
+        lines: todo.lines.map((line) => line.replace(/(?<=--env-file )\S+/, (file) => shellText(join(source, file)))),
       },
     })),
   };

@@ -1,5 +1,5 @@
 import { constants, fstatSync, openSync, readFileSync, type Stats } from "node:fs";
-import { CellError, errorCode } from "../../base/mod.ts";
+import { CellError, errorCode, shellText } from "../../base/mod.ts";
 import { octal } from "../../host/home/mod.ts";
 import { effectiveUserId, ownedFile } from "../../host/sys/mod.ts";
 
@@ -35,7 +35,7 @@ function assertSafe(path: string, found: Stats, bytesMax: number): void {
   if ((found.mode & FORBIDDEN_BITS) !== 0) {
     const why = `its mode ${octal(found.mode & 0o777)} lets other users access this node's key`;
     const advice = "If somebody may have read it, let this node be revoked and join again.";
-    throw denied(path, `${why}. Expected ${octal(FILE_MODE)}: run chmod 600 ${path}. ${advice}`);
+    throw denied(path, `${why}. Expected ${octal(FILE_MODE)}: run chmod 600 ${shellText(path)}. ${advice}`);
   }
   if (found.size > bytesMax) {
     throw unusable(path, `expected at most ${bytesMax} bytes, found ${found.size}. Move it away.`);

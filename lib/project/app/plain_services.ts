@@ -1,8 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
-import { CellError, nameList, tolerating } from "../../base/mod.ts";
+import { CellError, nameList, shellText, tolerating } from "../../base/mod.ts";
 import { CONFIG_FILE, configFile, isAppFolder, serviceSource } from "../../package/mod.ts";
-import { shellText } from "../../schema/json/mod.ts";
 import { scanImports } from "../../service/mod.ts";
 
 /** Matches the folders that hold other code than services. */

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, SECOND, shellText, toCellError } from "../../base/mod.ts";
 import { nodeFile } from "../../host/home/mod.ts";
 import { ambiguousAmounts } from "../../host/toml/mod.ts";
 import {
@@ -88,7 +88,7 @@ function forReaders(response: SourceResponse, authority: PublicKey): SourceRespo
   if (!(answer instanceof CellError) || !isLost(response)) return response;
   const author = trustedAuthors().find((one) => one.authority === authority && one.mirrors.includes(source.name));
   const forget = author &&
-    `. To forget it: cell registry trust ${author.name} --remove --mirror ${Bun.$.escape(source.name)}`;
+    `. To forget it: cell registry trust ${author.name} --remove --mirror ${shellText(source.name)}`;
   return {
     source,
     answer: new CellError(answer.code, answer.message.replace(/\. To make one: .*/, "") + (forget ?? "")),

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, MINUTE, Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, Notifier, shellText, toCellError } from "../../base/mod.ts";
 import type { GitAddress } from "./git_address.ts";
 import type { GitFiles, GitJob, JobHost, JobResults, Selection } from "./thread_job_types.ts";
 import { ANONYMOUS_JOBS_MAX, JOB_MS_MAX } from "./git_limits.ts";
@@ -129,7 +129,7 @@ function gitFolder(path: string): string {
   if (folder === undefined) {
     throw new CellError(
       "NOT_FOUND",
-      `there is no git repository. To make one: git init --bare -b main ${Bun.$.escape(path)}`,
+      `there is no git repository. To make one: git init --bare -b main ${shellText(path)}`,
     );
   }
   if (

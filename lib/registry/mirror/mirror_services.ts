@@ -1,4 +1,4 @@
-import { type CellError, toCellError } from "../../base/mod.ts";
+import { type CellError, shellText, toCellError } from "../../base/mod.ts";
 import {
   askSources,
   isNamedMirror,
@@ -52,7 +52,9 @@ export async function defaultMirrors(
   for (const mirror of unconfirmed) {
     warn(
       `${service} is not pushed to ${mirror}: Cell 0.2.0 may have sent its source there without being asked. ` +
-        `If it belongs there, publish it once with --mirror ${mirror}. If it is private, see "Checking your mirrors" ` +
+        `If it belongs there, publish it once with --mirror ${
+          shellText(mirror)
+        }. If it is private, see "Checking your mirrors" ` +
         "in `cell help guide changelog`",
     );
   }

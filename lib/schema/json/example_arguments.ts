@@ -1,4 +1,4 @@
-import { orElse } from "../../base/mod.ts";
+import { orElse, shellText } from "../../base/mod.ts";
 import { compileCheck } from "../codec/mod.ts";
 import {
   type Definitions,
@@ -14,7 +14,6 @@ import { type UnionPlan, unionPlan } from "../unions/mod.ts";
 import { readArguments } from "./command_arguments.ts";
 import { fieldsParam } from "./object_and_rest_parameters.ts";
 import { innerType } from "./assign_at_path.ts";
-import { shellText } from "./shell_quoting.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 import { toJson } from "./to_json.ts";
 

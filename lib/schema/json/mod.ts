@@ -38,5 +38,4 @@ export { jsonOfText } from "./unquoted_text.ts";
 export { refuseMisspeltKeys } from "./misspelt_key.ts";
 export { NestingGauge, parseLongJson } from "./long/mod.ts";
 export { parseJson } from "./parse_json.ts";
-export { type ShellQuote, shellText } from "./shell_quoting.ts";
 export { toJson } from "./to_json.ts";

@@ -1,6 +1,6 @@
 import { existsSync, openSync, readSync } from "node:fs";
 import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
-import { CellError, orElse, PYTHON_ENVIRONMENT_MARK } from "../../base/mod.ts";
+import { CellError, orElse, PYTHON_ENVIRONMENT_MARK, shellText } from "../../base/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { assertMountExecutes } from "./noexec_mount.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
@@ -69,7 +69,7 @@ export function findProgram(word: string, folder: string): string {
     : word.includes("/")
     ? "among the service's files"
     : `among the service's files, nor on the PATH (${process.env["PATH"]})`;
-  const why = existsSync(own) ? `may not be executed. Run: chmod +x ${word}` : `was not found ${where}`;
+  const why = existsSync(own) ? `may not be executed. Run: chmod +x ${shellText(word)}` : `was not found ${where}`;
   throw new CellError("FAILED_PRECONDITION", `the program ${word} ${why}`);
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { isAbsolute } from "node:path";
-import { answerWithin, CellError, orElse, SECOND, toCellError } from "../../../base/mod.ts";
+import { answerWithin, CellError, orElse, SECOND, shellText, toCellError } from "../../../base/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { BACKUP_KEY_SECRET, type PackageManifest, packageManifest, randomSecret } from "../../../package/mod.ts";
 import type {
@@ -143,7 +143,7 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
 
 async function readBackup(place: string, settings: Values): Promise<ReadBackup> {
   if (isAbsolute(place) && !existsSync(place)) {
-    return { state: "missing", problem: `the folder does not exist. Mount its disk, or: mkdir -p ${place}` };
+    return { state: "missing", problem: `the folder does not exist. Mount its disk, or: mkdir -p ${shellText(place)}` };
   }
   const { readSecrets, Repository } = await import("../../../data/backup/mod.ts");
   try {

@@ -1,6 +1,6 @@
 /** Collects the facts of a state from the agent, and names what the backup lacks. */
 import { join } from "node:path";
-import { compareText, nameList, orElse, setBounded } from "../../../base/mod.ts";
+import { compareText, nameList, orElse, setBounded, shellText } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { home, isServiceName } from "../../../host/home/mod.ts";
 import {
@@ -11,7 +11,6 @@ import {
   packageManifest,
   programSettings,
 } from "../../../package/mod.ts";
-import { shellText } from "../../../schema/json/mod.ts";
 import type { Member } from "../../../service/agent_api/mod.ts";
 import { STORE } from "../../../store/client/mod.ts";
 import { blobsOf } from "../../home/mod.ts";

@@ -12,6 +12,11 @@ test("bash reads text back as it was, outside of quotes and in each of them", ()
   }
 });
 
+test("sh reads a word of a script back as it was, also an empty one", () => {
+  const { stdout } = Bun.spawnSync(["sh", "-c", `printf '<%s>' ${shellText(TEXT, "sh")} ${shellText("", "sh")}`]);
+  expect(stdout.toString()).toBe(`<${TEXT}><>`);
+});
+
 test("plain words stay as they are", () => {
   expect(shellText("name=Größe,a/b.c:d@e%f+g-h")).toBe("name=Größe,a/b.c:d@e%f+g-h");
 });

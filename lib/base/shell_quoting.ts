@@ -1,4 +1,4 @@
-import { CONTROLS } from "../../base/mod.ts";
+import { CONTROLS } from "./control_characters.ts";
 
 /** A kind of quote of bash and zsh, or "" for unquoted text. */
 export type ShellQuote = "" | "'" | '"' | "$'";
@@ -8,9 +8,12 @@ const PARTS = new RegExp(`([${CONTROLS}]+)|((?:[\\w%+=:,./@-]|[^\\0-\\x7f${CONTR
 
 /**
  * Escapes text for bash and zsh inside an open `quote`, which stays open. Control characters become byte escapes, which
- * mean the same in every locale.
+ * mean the same in every locale. Every path in a command that a message offers goes through this function.
+ *
+ * With "sh" it returns a whole word for a script of any POSIX shell. Those lack byte escapes, so control characters stay.
  */
-export function shellText(text: string, quote: ShellQuote = ""): string {
+export function shellText(text: string, quote: ShellQuote | "sh" = ""): string {
+  if (quote === "sh") return /^[\w%+=:,./@-]+$/.test(text) ? text : `'${text.replaceAll("'", special("'", "'"))}'`;
   return text.replace(PARTS, (part, controls?: string, plain?: string) => {
     if (controls !== undefined) return quote === "$'" ? escapes(controls) : `${quote}$'${escapes(controls)}'${quote}`;
     return plain ?? special(part, quote);
