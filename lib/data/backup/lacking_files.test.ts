@@ -5,7 +5,7 @@ import { away, eachWithBackup } from "./testing/backup_stage.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
 const stage = eachWithBackup();
-const { pass, owner, restored } = stage;
+const { owner, restored } = stage;
 
 test("each state records the files that it lacks, and the backup is not complete meanwhile", async () => {
   const { backup, write, live, unprotected } = owner();
@@ -31,11 +31,10 @@ test("each state records the files that it lacks, and the backup is not complete
 test("snapshots that lack files do not replace the last complete one", async () => {
   const completeMs = await owner().write("one");
   for (const epoch of [2, 3, 4]) {
-    pass(10 * DAY);
     const { write, live, unprotected } = owner({ epoch });
     unprotected.push(...Array.from({ length: 101 }, (_, index) => `table ${index}`));
     await write(`epoch ${epoch}`);
-    await live(MINUTE);
+    for (const ms of [MINUTE, 10 * DAY]) await live(ms);
   }
   expect((await stage.repository.generations()).map(({ epoch }) => epoch)).toEqual([1, 3, 4]);
   const { lacking } = await describeState(stage.repository);
