@@ -61,14 +61,14 @@ test("the backup of an idle service is down as soon as its folder has vanished",
   expect(codesOf(backup)).toEqual(["backup-down"]);
 });
 
-test("a failing backup is down after five minutes, also across restarts, until it has caught up", async () => {
+test("a failing backup is down after a minute, also across restarts, until it has caught up", async () => {
   // A file in the place of this folder fails each snapshot.
   const obstacle = join(root, "place/generations");
   writeFileSync(obstacle, "");
   expect(codesOf(await owner(1))).toEqual(["backup-failing"]);
-  pass(3 * MINUTE);
+  pass(0.6 * MINUTE);
   expect(codesOf(await owner(2))).toEqual(["backup-failing"]);
-  pass(2 * MINUTE);
+  pass(0.4 * MINUTE);
   const third = await owner(3);
   expect(codesOf(third)).toEqual(["backup-down"]);
   await opened.disposeAsync();

@@ -3,7 +3,6 @@ import { orElse, shellText, toCellError } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
 import { resolveInRoot } from "../../image/store/mod.ts";
 import { imageOfPackage } from "../../package/mod.ts";
-import { shellText } from "../../schema/json/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { unpackedImageOf } from "../process/mod.ts";
 import type { StoredRelease } from "../../state/mod.ts";
