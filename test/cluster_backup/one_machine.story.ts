@@ -84,8 +84,6 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     expect(await old.call<string>("notes", "environment")).not.toMatch(/BACKUP|S3_/);
     const ofService = { CELL_BACKUP_KEY: OWN_KEY };
     expect((await old.cell(["backup", "--to", `${place}-own`], { env: ofService })).stderr).toContain("backup of own");
-    await old.ok(["backup", "--keys", "file"]);
-    expect(readFileSync(join(old.folder, "file"), "latin1")).not.toContain("keys/backup.json");
   });
 
   test("an idle machine writes nothing, also when it verifies the backup", async () => {
@@ -96,6 +94,11 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     await old.ok(["backup", "--to", place]);
     await untilBackedUp(old, ["notes", "db"]);
     expect([...filesIn(place).keys()]).toEqual([...before.keys()]);
+  });
+
+  test("a file with the node's keys lacks the key of the place", async () => {
+    await old.ok(["backup", "--keys", "file"]);
+    expect(readFileSync(join(old.folder, "file"), "latin1")).not.toContain("keys/backup.json");
   });
 
   test.skipIf(lacksTools("bwrap"))("a drill starts the services, and changes no byte of either place", async () => {

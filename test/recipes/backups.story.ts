@@ -141,7 +141,7 @@ test.concurrent(
     await Promise.all([one.kill(), two.kill()]);
     await replaceMachine(three);
     await until(
-      async () => (await three.cell(["consensus", "status"])).stderr.includes("log ends"),
+      async () => (await three.cell(["call", "consensus", "standing"])).stdout.includes("log_end"),
       "the backup to be read",
     );
     await type(three, advice("cluster/store", "Backups", "If they are gone for good"));
