@@ -32,10 +32,10 @@ export async function confirmKeyChange(
   await confirm(
     (isUnsure ? "Cell cannot tell now whether this is the backup's key. If it is, nothing is lost.\n" : "") +
       `The secret ${BACKUP_KEY_SECRET} of ${service} will be ${value === null ? "deleted" : "replaced"}. ` +
-      "Without your own copy of the present key, nobody can restore the backup that was made with it.\n" +
+      "Without your own copy of the present key, nobody can restore the states that were made with it.\n" +
       (value === null
         ? `${service} is not backed up until it has a key again.`
-        : "With another key, Cell cannot continue that backup: name a new place in cell.toml afterwards."),
+        : "The backup goes on in its place under the new key. Earlier times need the present key until they expire."),
     isConfirmed,
   );
 }

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PtyCommand } from "../../cmd/testing/pty_command.ts";
+import { BackupKey } from "../../lib/data/backup/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -63,9 +64,16 @@ story("cell secret asks before the backup's key is lost, but not for the key tha
   await typed.shows("Go on?");
   typed.press("y\r");
   expect(await typed.exited()).toBe(0);
-  await until(async () => (await status()).backup?.problem?.includes("another key") === true, "the backup to fail");
-  await set("sixteen-characters");
-  await until(async () => Boolean((await status()).backup?.completeAt), "the backup to go on");
+  const untilKeyIs = async (key: string): Promise<void> => {
+    const { id } = await BackupKey.derive(key);
+    await until(async () => {
+      const { backup } = await status();
+      return backup?.keyId === id && backup.completeAt !== null;
+    }, "the backup to go on under the new key");
+  };
+  await untilKeyIs("sixteen-other-characters");
+  await set("sixteen-characters", "--yes");
+  await untilKeyIs("sixteen-characters");
 });
 
 story("the data of a stopped service is pulled, pushed to all copies and restored, from any node", async () => {

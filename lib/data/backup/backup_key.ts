@@ -15,17 +15,21 @@ const NONCE = new Uint8Array(12);
  * renamed object cannot be decrypted.
  */
 export class BackupKey {
-  private constructor(private readonly master: Uint8Array) {}
+  private constructor(private readonly master: Uint8Array, private readonly earlier: readonly BackupKey[]) {}
 
-  /** Derives the key from a secret. It uses scrypt, because a user may have chosen the secret. */
-  static derive(secret: string): Promise<BackupKey> {
-    return new Promise((resolve, reject) =>
+  /**
+   * Derives the key from a secret. It uses scrypt, because a user may have chosen the secret. The key also opens the
+   * objects of the `earlierSecrets`, which it has replaced.
+   */
+  static async derive(secret: string, earlierSecrets: readonly string[] = []): Promise<BackupKey> {
+    const earlier = await Promise.all(earlierSecrets.map((one) => BackupKey.derive(one)));
+    return await new Promise((resolve, reject) =>
       scrypt(
         secret.trim(),
         "cell data backup",
         32,
         { N: 2 ** 14, r: 8, p: 1 },
-        (error, master) => error ? reject(error) : resolve(new BackupKey(master)),
+        (error, master) => error ? reject(error) : resolve(new BackupKey(master, earlier)),
       )
     );
   }
@@ -33,6 +37,11 @@ export class BackupKey {
   /** The key's id: eight hexadecimal digits, which distinguish a wrong key from a damaged object. */
   get id(): string {
     return this.#hmac("id", "").toString("hex", 0, 4);
+  }
+
+  /** Returns this key or an earlier one, whichever has that id. */
+  withId(id: string): BackupKey | undefined {
+    return [this, ...this.earlier].find((key) => key.id === id);
   }
 
   /** Returns a keyed hash of 32 hexadecimal digits, which reveals nothing about the content. */
@@ -54,11 +63,19 @@ export class BackupKey {
   /** Decrypts and decompresses an object. Returns undefined unless `seal` produced these bytes for this name. */
   async open(name: string, sealed: Uint8Array): Promise<Uint8Array | undefined> {
     if (sealed.length < HEADER_BYTES + TAG_BYTES) return undefined;
+    for (const key of [this, ...this.earlier]) {
+      const compressed = key.#decrypt(name, sealed);
+      if (compressed !== undefined) return await Bun.zstdDecompress(compressed);
+    }
+    return undefined;
+  }
+
+  #decrypt(name: string, sealed: Uint8Array): Uint8Array | undefined {
     const header = sealed.subarray(0, HEADER_BYTES);
     const cipher = createDecipheriv("aes-256-gcm", this.#hmac(`object ${name}`, header), NONCE);
     cipher.setAuthTag(sealed.subarray(-TAG_BYTES));
     const compressed = cipher.update(sealed.subarray(HEADER_BYTES, -TAG_BYTES));
-    return orElse(() => cipher.final(), undefined) && await Bun.zstdDecompress(compressed);
+    return orElse(() => cipher.final(), undefined) && compressed;
   }
 
   #hmac(purpose: string, content: Uint8Array | string): Buffer {

@@ -18,8 +18,9 @@ export async function beginBridge(
   repository: Repository,
   author: Author,
 ): Promise<{ start: RunStart; table: FileTable } | undefined> {
-  const generation = (await repository.generations()).at(-1);
-  if (generation === undefined || !repository.continues(generation, author)) return undefined;
+  const generation = (await repository.generationsOfAnyKey()).at(-1);
+  // Segments under a new key would look like damage to the key of their generation.
+  if (generation?.keyId !== repository.key.id || !repository.continues(generation, author)) return undefined;
   const [{ basis }, runs] = await Promise.all([repository.snapshot(generation), listRuns(repository, generation)]);
   if (basis === undefined) return undefined;
   // A restore would prefer the bridge of a later owner to this one.

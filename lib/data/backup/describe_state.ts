@@ -18,7 +18,7 @@ type FirstState = Pick<Mark, "timeMs"> & { readonly checksum: string | undefined
 
 /** Describes the state that `readBackup` yields, without downloading it. Throws like `readBackup`. */
 export async function describeState(repository: Repository, atMs = Infinity): Promise<StateDescription> {
-  const generations = await repository.generations();
+  const generations = await repository.generationsOfAnyKey();
   const generation = await chooseGeneration(repository, generations, atMs);
   const snapshot = await repository.snapshot(generation);
   const runs = await listRuns(repository, generation);

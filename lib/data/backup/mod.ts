@@ -42,6 +42,9 @@
  * its snapshot: the chunks of the last one, and the difference from that one's table (`snapshot_basis.ts`). Without a
  * table it reads the whole folder.
  *
+ * **A new key begins a generation with a full snapshot.** The owner may no longer have the old key, so each generation
+ * leaves a mark among the adoptions that its data recognizes without it (`key_change.ts`). Other data is still refused.
+ *
  * Turned down: appending to the previous owner's segments, which that owner may still be writing; and a bridge without a
  * snapshot after it, since only a generation tells former owners that the backup has moved on.
  */
@@ -57,7 +60,7 @@ export { DamagedState, readBackup } from "./read_backup.ts";
 export { readSourceFolder } from "./read_source_folder.ts";
 export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { FolderStorage } from "./folder_storage.ts";
-export { type Author, ignoreDamage, Repository, storageAt } from "./repository.ts";
+export { type Author, ignoreDamage, isTextList, Repository, storageAt } from "./repository.ts";
 export type { Ages } from "./run_clock.ts";
 export { s3Settings } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";

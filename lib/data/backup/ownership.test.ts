@@ -23,7 +23,7 @@ test("other data, or another key, changes nothing until a restore adopts the bac
   const time = await owner().write("one");
   const before = new Map(stage.storage.objects);
   const other = owner({ node: "bob", dataId: "new" });
-  const wrong = owner({ key: await BackupKey.derive("wrong") });
+  const wrong = owner({ dataId: "new", key: await BackupKey.derive("wrong") });
   for (const one of [other, wrong]) await one.live(100 * DAY);
   expect(other.backup.problem).toContain("other data");
   expect(wrong.backup.problem).toContain("another key");

@@ -29,7 +29,7 @@ interface Candidate {
  * state.
  */
 export async function* readBackup(repository: Repository, atMs = Infinity): AsyncGenerator<Frame, void, void> {
-  const generations = await repository.generations();
+  const generations = await repository.generationsOfAnyKey();
   const generation = await chooseGeneration(repository, generations, atMs);
   let earlierMs = generations.some(({ timeMs }) => timeMs < generation.timeMs) ? generation.timeMs - 1 : undefined;
   try {
@@ -57,6 +57,7 @@ export async function chooseGeneration(
   if (generations.length === 0) throw new CellError("NOT_FOUND", `the place has no backup: ${repository.place}`);
   const byTime = generations.toSorted((one, other) => one.timeMs - other.timeMs);
   const generation = atMs === Infinity ? generations.at(-1) : await generationAt(repository, byTime, atMs);
+  repository.assertOpens(generation ?? generations.at(-1)!, generations);
   if (generation !== undefined) return generation;
   throw new CellError("NOT_FOUND", `the backup reaches back only to ${isoTime(byTime[0]!.timeMs)}`);
 }

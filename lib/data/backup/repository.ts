@@ -6,6 +6,7 @@ import { type LackingFiles, parseLackingFiles } from "./lacking_files.ts";
 import { S3Storage } from "./s3_storage.ts";
 import { parseBasis, type SnapshotBasis } from "./snapshot_basis.ts";
 import type { Storage } from "./storage.ts";
+import { authorMark, otherKeyError } from "./key_change.ts";
 import { REMEDIES, type SettingsSource, type Variables } from "./variables.ts";
 
 const NOTE_VERSION = 1;
@@ -104,6 +105,13 @@ export class Repository {
 
   /** Lists the generations, oldest first. Throws FAILED_PRECONDITION if the newest was written with another key. */
   async generations(): Promise<Generation[]> {
+    const all = await this.generationsOfAnyKey();
+    if (all.length > 0) this.assertOpens(all.at(-1)!, all);
+    return all;
+  }
+
+  /** Lists the generations, oldest first. */
+  async generationsOfAnyKey(): Promise<Generation[]> {
     const all: Generation[] = [];
     for await (const { name } of this.storage.list("generations")) {
       const [, id, number, epoch, time, dataHash = "", keyId = ""] = GENERATION_NAME.exec(name) ?? [];
@@ -112,17 +120,18 @@ export class Repository {
     }
     all.sort((one, other) => one.number - other.number || one.epoch - other.epoch || compareText(one.id, other.id));
     this.newestKeyId = all.at(-1)?.keyId;
-    if (all.length === 0 || this.newestKeyId === this.key.id) return all;
-    const { set, otherPlace } = REMEDIES[this.source];
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `the backup was made with another key. Set ${BACKUP_KEY_SECRET} to that key ${set}, or ${otherPlace}`,
-    );
+    return all;
+  }
+
+  /** Throws FAILED_PRECONDITION unless the key opens `generation`, which is one of `all`. */
+  assertOpens(generation: Generation, all: readonly Generation[]): void {
+    if (this.key.withId(generation.keyId) === undefined) throw otherKeyError(this.key, generation, all, this.source);
   }
 
   /** Publishes a snapshot whose chunks are stored, and returns the id of its generation. */
   async addGeneration(number: number, { dataId, epoch }: Author, timeMs: number, snapshot: Snapshot): Promise<string> {
     const id = [number, epoch, timeMs, this.key.hash(dataId), this.key.id, crypto.randomUUID().slice(0, 8)].join("-");
+    if (this.source === "service") await this.write(authorMark(this.key.hash(dataId), dataId), new Uint8Array());
     await this.write(`generations/${id}`, Buffer.from(JSON.stringify(snapshot)));
     this.newestKeyId = this.key.id;
     return id;
@@ -140,9 +149,11 @@ export class Repository {
 
   /** Returns the newest generation. Throws FAILED_PRECONDITION unless `author` may write the next generation. */
   async newestFor(author: Author): Promise<Generation | undefined> {
-    const generations = await this.generations();
+    const generations = await this.generationsOfAnyKey();
     const newest = generations.at(-1);
-    if (newest === undefined || this.continues(newest, author)) return newest;
+    if (newest === undefined || await this.#changesKey(newest, author)) return newest;
+    this.assertOpens(newest, generations);
+    if (this.continues(newest, author)) return newest;
     // In the cluster's place, a service's folder belongs to its latest owner, also after a new deploy or a takeover. The
     // first epoch of new data is the time of day.
     if (this.source === "place" && author.epoch > newest.epoch) return newest;
@@ -175,8 +186,17 @@ export class Repository {
    * Whether `author` may append to the backup after this generation: the generation has the same data id, and its epoch
    * is not later than the author's.
    */
-  continues({ dataHash, epoch }: Generation, author: Author): boolean {
-    return dataHash === this.key.hash(author.dataId) && epoch <= author.epoch;
+  continues({ dataHash, epoch, keyId }: Generation, author: Author): boolean {
+    return dataHash === this.key.withId(keyId)?.hash(author.dataId) && epoch <= author.epoch;
+  }
+
+  /** Whether `author` has written `newest` under another key. If so, the backup has the mark that lets it expire. */
+  async #changesKey(newest: Generation, author: Author): Promise<boolean> {
+    if (newest.keyId === this.key.id || newest.epoch > author.epoch) return false;
+    const mark = authorMark(newest.dataHash, author.dataId);
+    if (!this.continues(newest, author)) return await this.storage.has(mark);
+    await this.write(mark, new Uint8Array());
+    return true;
   }
 
   async #readJson(name: string): Promise<Record<string, unknown>> {

@@ -48,7 +48,7 @@ export async function writeSnapshot(
   const before = await repository.newestFor(author);
   const number = (before?.number ?? 0) + 1;
   const stored = reusesChunks ? await reusableChunks(repository, before, number) : new Map<string, string>();
-  const base = before !== undefined && repository.continues(before, author)
+  const base = before?.keyId === repository.key.id && repository.continues(before, author)
     ? await baseOf(repository, before, stored, mayExtend).catch(ignoreDamage)
     : undefined;
   signal.throwIfAborted();
