@@ -158,7 +158,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
     say("its key is no longer an authority. The authorities that it promoted stay: check cell members holders");
   }
   warn([...warningsFor({ id }), ...lostFilesWarnings(kept, id), ...events ?? await stayingEvents(agent, name, id)]);
-  if (backup?.node === name && backup.written === null) {
+  if (backup?.node === name) {
     warn([`${name} wrote the cluster's backup, which has ended. cell status says how to go on with it`]);
   }
 }

@@ -103,15 +103,18 @@ async function pullFromPlace(place: string, folder: string, at: Date | undefined
 /** Opens a service's own backup, or a folder below `data/` in the cluster's backup with the cluster's key. */
 async function openPlace(place: string): Promise<Repository> {
   const own = await Repository.open(place, process.env, "command");
-  const [folder] = /(?<=\/)data\/[^/]+(?=$|\/nodes\/[^/]+(?:\/hosts\/\w+)?$)/.exec(place) ?? [];
-  if (folder === undefined || await own.generations().then(() => true, () => false)) return own;
-  const { ClusterKey, secretOfFolder } = await import("../../lib/backup/cluster/place/mod.ts");
-  const { writerKeys } = await ClusterKey.derive(process.env[BACKUP_KEY_SECRET]!);
-  return await Repository.open(
-    place,
-    { ...process.env, [BACKUP_KEY_SECRET]: secretOfFolder(writerKeys, folder) },
-    "command",
-  );
+  const found = /(?<=\/)data\/[^/]+(?=$|\/nodes\/[^/]+(?:\/hosts\/\w+)?$)/.exec(place);
+  const folder = found?.[0];
+  const generations = folder === undefined ? [] : await own.generationsOfAnyKey().catch(() => []);
+  if (folder === undefined || generations.length === 0 || generations.some(({ keyId }) => keyId === own.key.id)) {
+    return own;
+  }
+  const { ClusterKey, Place } = await import("../../lib/backup/cluster/place/mod.ts");
+  const { writerKeys: keys } = await ClusterKey.derive(process.env[BACKUP_KEY_SECRET]!);
+  const access = { place: place.slice(0, found!.index - 1), variables: process.env, keys };
+  // The credentials may reach only this folder, which then has to do without the earlier keys.
+  const whole = await Place.openWithEarlierKeys(access).catch(() => Place.open(access));
+  return new Repository(place, own.storage, await whole.keyOf(folder), "command");
 }
 
 /** Writes the data into an empty folder. The files are moved into place only when all are complete. */

@@ -27,17 +27,20 @@ export function command(): AnyCommand {
       new Option("--to <place>", "s3://BUCKET/PREFIX, a folder on the node, or off").conflicts(["keys", "data"]),
     )
     .option("--env-file <file>", ENV_FILE)
+    .option("--deputy <node>", "one more node that writes the bucket while this one is away, or off")
+    .option("--new-key", "replace the backup's key with a generated one")
+    .option("--yes", "do not ask before naming a deputy or replacing the key")
     .option("--include <folder>", "also back up this host folder of a service", collect)
     .option("--exclude <folder>", "let the backup lack it, or another node's own service", collect)
     .option("--keys", "include the node's keys, and its authority key")
     .option("--no-data", "without the folders of services, and without events")
     .option("--json", "print { file, bytes, services, warnings }")
-    .action(async (file, { json, to, envFile, include, exclude, ...options }, command) => {
-      const isOfCluster = (to ?? include ?? exclude) !== undefined;
+    .action(async (file, { json, to, envFile, include, exclude, deputy, newKey, yes, ...options }, command) => {
+      const isOfCluster = (to ?? deputy ?? newKey ?? include ?? exclude) !== undefined;
       if (isOfCluster && file === undefined) {
         const { backUpToPlace, changeChoices } = await import("./backup_to_place.ts");
-        const settings = { envFile, json, include, exclude };
-        return await (to === undefined ? changeChoices(settings) : backUpToPlace(to, settings));
+        const settings = { envFile, json, include, exclude, deputy, newKey, yes };
+        return await ((to ?? deputy ?? newKey) === undefined ? changeChoices(settings) : backUpToPlace(to, settings));
       }
       if (file === undefined) return command.error("error: missing required argument 'file'");
       if (isOfCluster || envFile !== undefined) throw new UsageError("give either FILE, or --to with --env-file");

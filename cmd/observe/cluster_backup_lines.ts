@@ -1,4 +1,4 @@
-import { nameList } from "../../lib/base/mod.ts";
+import { nameList, NOT_REACHABLE } from "../../lib/base/mod.ts";
 import type { ClusterBackupStatus, FolderProgress } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { localTime } from "../options/time.ts";
@@ -18,8 +18,15 @@ export async function askBackup(agent: AgentClient): Promise<BackupReport | null
 }
 
 /** Describes the cluster's backup, and names what it lacks. */
-export function backupLines({ place, node, written, data }: BackupReport): string[] {
-  if (written === null) return [escapeControls(`backup: ${node} writes it to ${place}. See cell status --on ${node}`)];
+export function backupLines(report: BackupReport): string[] {
+  return [...progressLines(report), ...deputyLines(report)].map(escapeControls);
+}
+
+function progressLines({ place, node, written, data, ownFolders }: BackupReport): string[] {
+  if (ownFolders !== undefined) {
+    return [`backup: ${place} waits for ${node}, which writes it and is ${NOT_REACHABLE}`, ...ownFolders.map(ownLine)];
+  }
+  if (written === null) return [`backup: ${node} writes it to ${place}. See cell status --on ${node}`];
   const { problem, completeAt, uncovered, excluded = [] } = written;
   const state = uncovered.length === 0 ? "is complete" : "is incomplete, and has the rest";
   const behind = data.filter((one) => one.problem !== null || one.completeAt === null);
@@ -28,10 +35,30 @@ export function backupLines({ place, node, written, data }: BackupReport): strin
     ...problem === null ? behind.map(folderLine) : [`  it ${problem}`],
     ...uncovered.map((what) => `  it lacks ${what}`),
     ...excluded.length === 0 ? [] : [`  you have excluded ${nameList(excluded)}`],
-  ].map(escapeControls);
+  ];
 }
 
-function folderLine({ service, hostPath, node, problem }: BackupReport["data"][number]): string {
-  const what = hostPath === undefined ? service : `${hostPath} of ${service}`;
-  return `  ${what} on ${node}: ${problem === null ? "its first snapshot is being written" : `its backup ${problem}`}`;
+function deputyLines({ node, deputy }: BackupReport): string[] {
+  if (deputy === undefined) return [];
+  if (deputy.isActing) return [`  its deputy ${deputy.node} writes it, because ${node} is ${NOT_REACHABLE}`];
+  return [`  its deputy ${deputy.node} ${deputy.problem ?? `goes on while ${node} is away`}`];
+}
+
+function ownLine(folder: FolderProgress): string {
+  const { completeAt } = folder;
+  const state = completeAt === null
+    ? "no time is known up to which it is complete"
+    : `complete up to ${localTime(completeAt)}`;
+  return `  ${folderName(folder)} on this node: ${state}`;
+}
+
+function folderName({ service, hostPath }: FolderProgress): string {
+  return hostPath === undefined ? service : `${hostPath} of ${service}`;
+}
+
+function folderLine(folder: BackupReport["data"][number]): string {
+  const { node, problem } = folder;
+  return `  ${folderName(folder)} on ${node}: ${
+    problem === null ? "its first snapshot is being written" : `its backup ${problem}`
+  }`;
 }

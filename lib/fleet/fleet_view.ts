@@ -108,6 +108,13 @@ export class FleetView {
     return this.core.records.table.get("code", service)?.body;
   }
 
+  /** Returns the clock of each service's record of releases, also for removed services. */
+  codeClocks(): Record<string, number> {
+    return Object.fromEntries(
+      this.names().sort().map((name) => [name, this.core.records.table.get("code", name)!.clock]),
+    );
+  }
+
   /** Returns each service that another member has as its own, with that member. */
   deployedElsewhere(): { service: string; node: MemberNode }[] {
     return [...this.core.records.table.all()].flatMap(({ subject, writer, body }) => {

@@ -122,6 +122,6 @@ export {
   type ReleaseArtifacts,
 } from "./agent_interfaces.ts";
 export { ownMachineLabels } from "./local_node_spec.ts";
-export { pinnedServicesIn } from "./record_file.ts";
+export { mergeRecordFiles, pinnedServicesIn } from "./record_file.ts";
 export { sha256OfText } from "./sha256_of_text.ts";
 export type { FleetView } from "./fleet_view.ts";

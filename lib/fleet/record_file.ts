@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { open, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { ByteReader, ByteWriter, CellError, ifWellFormed, isDiskFull, KIB, MS, toCellError } from "../base/mod.ts";
-import { flushDriveCache, syncPath } from "../host/sys/mod.ts";
+import { flushDriveCache, replaceFile, syncPath } from "../host/sys/mod.ts";
 import { isPinned, readRecord, serviceOf, type StoredEntry } from "./core/mod.ts";
 
 const MAGIC = "cell fleet records";
@@ -61,6 +61,18 @@ export function pinnedServicesIn(path: string): Set<string> {
     else pinned.delete(serviceOf(record));
   }
   return pinned;
+}
+
+/** Adds the entries of another node's file to the file `path`, which no agent may have open. Throws like `readRecordFile`. */
+export function mergeRecordFiles(from: string, path: string): void {
+  const added = readRecordFile(from);
+  if (added === undefined) return;
+  const clockOf = ({ kind, bytes }: StoredEntry): number =>
+    kind === "record" ? ifWellFormed(() => readRecord(bytes))?.clock ?? 0 : 0;
+  // A much older record that follows a newer one in the file would count as its correction.
+  const entries = [...added.entries, ...readRecordFile(path)?.entries ?? []]
+    .map((entry) => ({ entry, clock: clockOf(entry) })).sort((one, other) => one.clock - other.clock);
+  replaceFile(path, encode(entries.map(({ entry }) => entry), headOf(added.cluster)));
 }
 
 /**
@@ -152,8 +164,7 @@ export class RecordFile {
   }
 
   async #replace(entries: readonly StoredEntry[]): Promise<void> {
-    const head = new ByteWriter(GROWTH_BYTES_MIN).ascii(MAGIC).uint8(FORMAT).hex(this.cluster);
-    const bytes = encode([...this.all(), ...entries], head);
+    const bytes = encode([...this.all(), ...entries], headOf(this.cluster));
     const temporary = join(dirname(this.path), `.${basename(this.path)}.new`);
     try {
       await using file = await open(temporary, "w", 0o600);
@@ -167,6 +178,10 @@ export class RecordFile {
     syncPath(dirname(this.path));
     this.#headroomBytes = Math.max(bytes.length, GROWTH_BYTES_MIN);
   }
+}
+
+function headOf(cluster: string): ByteWriter {
+  return new ByteWriter(GROWTH_BYTES_MIN).ascii(MAGIC).uint8(FORMAT).hex(cluster);
 }
 
 function encode(entries: readonly StoredEntry[], writer: ByteWriter): Uint8Array {

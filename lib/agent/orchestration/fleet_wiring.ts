@@ -1,3 +1,4 @@
+import { isBackupDeputy } from "../../backup/cluster/mod.ts";
 import { CellError, succeeds } from "../../base/mod.ts";
 import { type Variables, WITHHELD_KEY_MARK } from "../../fleet/artifacts/mod.ts";
 import { type Cluster, hasHadNetwork } from "../../cluster/mod.ts";
@@ -234,8 +235,9 @@ export class FleetWiring {
       makeRoom: (base, isShort) => this.options.local.makeRoom(base, isShort),
       onPackageStored: () => void local.assets.updateAll(),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
-      isManager: (id) => {
+      mayFetchAllCode: (id) => {
         const { view } = this.fleet;
+        if (isBackupDeputy(this.fleet, id)) return true;
         return view !== undefined && obeys(view.self, view.node(id) ?? { id, name: "" });
       },
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,

@@ -6,14 +6,15 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { announcementOf } from "./announcement.ts";
-import type { BackupNode, BackupNodeOptions } from "./backup_node.ts";
+import type { BackupNode } from "./backup_node.ts";
 import { choose } from "./choices.ts";
 import { ClusterPlaces } from "./cluster_places.ts";
 import { LOST_WRITER_PROBLEM, lostWriterOf, noteRemovals } from "./lost_writer.ts";
-import { settingsFile } from "./settings_file.ts";
+import { deputyFile, settingsFile } from "./settings_file.ts";
+import type { WritingNode } from "./writer/mod.ts";
 
 /** The dependencies of a `ClusterBackupAdapter`. */
-export interface ClusterBackupOptions extends BackupNodeOptions {
+export interface ClusterBackupOptions extends WritingNode {
   /** The agent's part of a restore: whether it is a rehearsal, and the takeover of the restored data. */
   readonly restored: { readonly isDrill: boolean; finish(): Promise<void> };
   /** The nodes that may read a service's secrets. */
@@ -39,7 +40,10 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
     options.cluster.answer({
       sealedForBackup({ node }, id, publicKey) {
         const { fleet, artifacts } = options;
-        if (announcementOf(fleet)?.node === node) return artifacts.backupGrants.serve(id, node, publicKey);
+        const { node: writer, deputy } = announcementOf(fleet) ?? {};
+        // With a key of its own choice, a stolen deputy could read all secrets.
+        const mayAsk = writer === node || (deputy?.node === node && deputy.publicKey === publicKey.toHex());
+        if (mayAsk) return artifacts.backupGrants.serve(id, node, publicKey);
         throw new CellError("PERMISSION_DENIED", "the node is not known to write the cluster's backup");
       },
       async *backupProgress() {
@@ -47,8 +51,18 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
           yield { service, hostPath, completeAtMs: completeAt?.getTime() ?? 0, problem: problem?.toWellFormed() ?? "" };
         }
       },
+      briefBackupDeputy: async ({ node }, settings, wholeAtMs) => {
+        const { node: writer, deputy } = announcementOf(options.fleet) ?? {};
+        if (writer !== node || deputy?.node !== options.fleet.view?.self.id) {
+          throw new CellError("PERMISSION_DENIED", "it has not heard that it is this node's deputy");
+        }
+        await (await this.#load()).deputy.accept(JSON.parse(settings), wholeAtMs || undefined);
+      },
+      backupDeputyStatus: async () => JSON.stringify(await (await this.#load()).writtenAsDeputy()),
       backupSecret: async (caller, service, generation) =>
-        (await this.#loadFor(caller, service)).dataSecret(service, generation),
+        (await this.#loadFor(caller, service)).dataSecrets(service, generation)[0],
+      earlierBackupSecrets: async (caller, service, generation) =>
+        (await this.#loadFor(caller, service)).dataSecrets(service, generation)[1],
       putBackupObject: async (caller, service, generation, name, bytes) =>
         await (await storage(caller, service, generation)).put(name, bytes),
       hasBackupObject: async (caller, service, generation, name) =>
@@ -67,10 +81,12 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
     });
   }
 
-  /** Finishes a restore, and resumes the backup if this node writes it. */
+  /** Finishes a restore, and resumes the backup if this node writes it or is the deputy. */
   settle(): void {
     // A restored writer announces its new generation before any data has an owner.
-    void Promise.resolve(existsSync(settingsFile()) && this.#load()).then(() => this.options.restored.finish());
+    void Promise.resolve([settingsFile(), deputyFile()].some(existsSync) && this.#load()).then(() =>
+      this.options.restored.finish()
+    );
   }
 
   /** Uploads the last changes of the home, if that is quick, and ends the uploads. */
@@ -109,6 +125,10 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
 
   async bucketWarning(): Promise<string | null> {
     return await this.#node?.bucketWarning() ?? null;
+  }
+
+  async setBackupDeputy(node: string | null, place: string, isTrial: boolean): Promise<void> {
+    await (await this.#load()).setBackupDeputy(node, place, isTrial);
   }
 
   async undecidedFolders(): ReturnType<ClusterBackupApi["undecidedFolders"]> {

@@ -5,46 +5,38 @@ import type { PeerApi } from "../../cluster/peer_api/mod.ts";
 import { BackupKey, Repository, type Storage } from "../../data/backup/mod.ts";
 import { storeSnapshotFile } from "../../host/home/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
-import { outsideCalls } from "../../rpc/mod.ts";
 import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import { announce, type Announcement, announcementOf } from "./announcement.ts";
+import { activeNodeOf, announce, type Announcement, announcementOf } from "./announcement.ts";
+import { Briefing, Deputy, deputyNamed, statusFromAfar } from "./deputy/mod.ts";
 import { settleLostWriter } from "./lost_writer.ts";
+import { movingStorage } from "./moving_storage.ts";
+import { isRecent } from "./node_versions.ts";
 import { PeerStorage } from "./peer_storage.ts";
-import { dataFolder, Place, secretOfFolder } from "./place/mod.ts";
-import { assertMayWrite, assertOwnKey, assertUsable, writtenElsewhere } from "./start_checks.ts";
+import { dataFolder, Place, type PlaceAccess, secretsOfFolder } from "./place/mod.ts";
+import { assertMayWrite, assertOwnKey, assertUsable, secretsBefore, writtenElsewhere } from "./start_checks.ts";
 import { readSettings, settingsFile, type WriterSettings, writeSettings } from "./settings_file.ts";
-import { BackupWriter, Collector, Completeness, type Survey, surveyCluster, type SurveyedNode } from "./writer/mod.ts";
+import { coverageOf, type Survey, surveyCluster, Writing, type WritingNode, type Written } from "./writer/mod.ts";
 
 const RESUME_ADVICE = `To go on, run cell backup --to with its place, and its key as ${BACKUP_KEY_SECRET}`;
 
-/** The dependencies of a `BackupNode`. */
-export interface BackupNodeOptions extends SurveyedNode {
-  /** See `AgentOptions.backupCommand`. */
-  readonly command: readonly string[];
-  log(line: string): void;
-}
-
-interface Writing {
-  readonly settings: WriterSettings;
-  readonly place: Place;
-  readonly writer: BackupWriter;
-  readonly collector: Collector;
-  readonly completeness: Completeness;
-}
-
-/** This node's part in the cluster's backup: as its writer, or as an owner of data. */
+/** This node's part in the cluster's backup: as its writer, as the deputy, or as an owner of data. */
 export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
+  readonly deputy: Deputy;
   #writing: Writing | undefined;
+  #briefing: Briefing | undefined;
   /** Why the stored settings are unusable. */
   #failure: string | undefined;
   readonly #changes = new KeyedMutex();
 
-  constructor(private readonly options: BackupNodeOptions) {}
+  constructor(private readonly options: WritingNode) {
+    this.deputy = new Deputy(options);
+  }
 
   /** Goes on with the stored settings, if there are any. */
   async resume(): Promise<void> {
     try {
+      await this.deputy.resume();
       const settings = readSettings();
       if (settings === undefined) return;
       this.#write(settings, await Place.open(settings, settings.generation));
@@ -60,20 +52,33 @@ export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
     await fleet.loaded();
     const announced = announcementOf(fleet);
     if (!existsSync(settingsFile()) && !this.#isSelf(announced?.node ?? "")) {
-      return announced ? { place: announced.place, node: this.#nameOf(announced.node), written: null } : null;
+      return announced ? await statusFromAfar(this.options, announced, () => this.writtenAsDeputy()) : null;
     }
-    const { settings, writer, collector, completeness } = this.#writing ?? {};
-    const survey = await surveyCluster(this.options, collector);
-    const { facts: { services, uncovered }, excluded } = survey;
-    const written = {
-      completeAt: null,
-      ...await completeness?.review(survey, () => writer!),
-      problem: this.#obstacle() ?? writer?.problem ?? collector?.problem ?? null,
-      services: services.filter(({ backup, isRemoved }) => backup === "cluster" && !isRemoved).map(({ name }) => name),
-      uncovered: [...uncovered],
-      excluded,
-    };
-    return { place: settings?.place ?? announced?.place ?? "an unknown place", node: cluster.name, written };
+    const writing = this.#writing;
+    const found = await writing?.written() ?? coverageOf(await surveyCluster(this.options, undefined));
+    const written = { ...found, problem: this.#obstacle() ?? found.problem };
+    const place = writing?.settings.place ?? announced?.place ?? "an unknown place";
+    return { place, node: cluster.name, written, ...this.#briefing && { deputy: this.#briefing.status } };
+  }
+
+  /** Throws UNAVAILABLE unless this node has the settings of a deputy. */
+  async writtenAsDeputy(): Promise<Written> {
+    if (this.deputy.writing !== undefined) return await this.deputy.writing.written();
+    throw new CellError("UNAVAILABLE", "the credentials have not reached it");
+  }
+
+  setBackupDeputy(name: string | null, place: string, isTrial: boolean): Promise<void> {
+    return this.#changes.run("", async () => {
+      await assertMayWrite(this.options);
+      const deputy = name === null ? undefined : await deputyNamed(this.options, place, name);
+      if (isTrial) return;
+      const writing = this.#writing;
+      if (writing?.settings.place !== place) throw new CellError("ABORTED", `this node does not write ${place}`);
+      const settings = { ...writing.settings, deputy };
+      writeSettings(settings);
+      this.#write(settings, writing.place);
+      announce(this.options.fleet, settings);
+    });
   }
 
   async undecidedFolders(): Promise<Survey["undecided"]> {
@@ -83,27 +88,28 @@ export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
   startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void> {
     return this.#changes.run("", async () => {
       await assertMayWrite(this.options);
-      const { place: address, variables } = request;
+      const { place: address } = request;
       if (!address.startsWith("s3://") && !isAbsolute(address)) {
         throw new CellError("INVALID_ARGUMENT", `expected s3://BUCKET/PREFIX or an absolute path, found ${address}`);
       }
       const before = this.#writing?.settings.place === address ? this.#writing.settings : undefined;
+      const variables = Object.keys(request.variables).length > 0 ? request.variables : before?.variables ?? {};
       const keys = request.keys ?? before?.keys;
       if (keys === undefined) {
         throw new CellError("INVALID_ARGUMENT", `this node does not have the keys of that place. ${RESUME_ADVICE}`);
       }
-      if (before !== undefined && keys.secret !== before.keys.secret) {
-        throw new CellError(
-          "FAILED_PRECONDITION",
-          "the place is written with another key. A new key needs a new place",
-        );
-      }
-      const access = { place: address, variables, keys };
-      const place = await Place.open(access, before?.generation);
+      const changesKey = before !== undefined && keys.secret !== before.keys.secret;
+      if (changesKey && !request.replacesKey) throw new CellError("ABORTED", "the place is written with another key");
+      const access = { ...before, isMountPoint: undefined, place: address, variables, keys: before?.keys ?? keys };
+      const place = await (before ? Place.open(access, before.generation) : Place.openWithEarlierKeys(access));
       if (before !== undefined) await place.assertOwn();
       else await Promise.all([assertUsable(this.options, place), assertOwnKey(this.options, keys)]);
+      if (changesKey) await assertOwnKey(this.options, keys);
+      const rekeyed = changesKey &&
+        { ...place.knownAccess, keys, earlierSecrets: await secretsBefore(this.options, before) };
       await place.probe();
       if (isTrial) return;
+      if (rekeyed) return await this.#changeKey(rekeyed);
       // The announcement is a record, also on a machine that has no service yet.
       await this.options.fleet.opened("starting the backup");
       const settings = { ...place.knownAccess, generation: before?.generation ?? await place.beginGeneration() };
@@ -116,10 +122,18 @@ export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
     return await this.#writing?.place.bucketWarning() ?? null;
   }
 
+  /** The settings come first: after a crash, the next agent begins the generation that they name. */
+  async #changeKey(access: PlaceAccess): Promise<void> {
+    const settings = { ...access, generation: await (await Place.open(access)).nextGeneration() };
+    const place = await Place.open(settings, settings.generation);
+    writeSettings(settings);
+    this.#write(settings, place);
+  }
+
   stopClusterBackup(): Promise<void> {
     return this.#changes.run("", async () => {
       const status = await this.clusterBackup();
-      if (status?.written === null) throw writtenElsewhere(status.node);
+      if (status !== null && status.node !== this.options.cluster.name) throw writtenElsewhere(status.node);
       rmSync(settingsFile(), { force: true });
       this.#forget();
       rmSync(storeSnapshotFile(), { force: true });
@@ -131,78 +145,70 @@ export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
   findings(): KnownFinding[] {
     const obstacle = this.#obstacle();
     if (obstacle !== undefined) return [{ code: "backup-down", text: `the cluster's backup ${obstacle}` }];
-    const { writer, collector, completeness } = this.#writing ?? {};
-    const problem = writer?.problem === undefined ? collector?.problem : undefined;
-    const ofWriter: KnownFinding[] = problem === undefined
-      ? writer?.findings() ?? []
-      : [{ code: "backup-failing", text: `the cluster's backup ${problem}` }];
-    return [...ofWriter, ...completeness?.findings() ?? []];
+    return (this.#writing ?? this.deputy.writing)?.findings() ?? [];
   }
 
   /** See `BackupWriter.flush`. */
   async flush(): Promise<void> {
-    await this.#writing?.writer.flush();
+    await (this.#writing ?? this.deputy.writing)?.writer?.flush();
   }
 
   /** Ends the uploads of the home. */
   stopUploads(): void {
-    this.#writing?.writer[Symbol.dispose]();
-    this.#writing?.collector[Symbol.dispose]();
-    this.#writing?.completeness.store();
+    this.#writing?.stop();
+    this.deputy.stop();
   }
 
   #forget(): void {
-    this.stopUploads();
-    this.#writing = this.#failure = undefined;
+    this.#writing?.stop();
+    this.#writing = this.#briefing = this.#failure = undefined;
   }
 
-  /** Opens the backup of a service's data for its owner on this node. */
-  async openData(service: string, { node, generation, place }: Announcement): Promise<Repository> {
-    const isHere = this.#isSelf(node);
-    const peer = (): PeerApi => this.options.cluster.networkFor("reaching the backup").remoteNodes.agentOf(node);
-    const secret = await Promise.try(() =>
-      isHere ? this.dataSecret(service, generation) : peer().backupSecret(service, generation)
-    )
+  /** Opens the backup of a service's data for its owner on this node. Each request goes to the node that is active then. */
+  async openData(service: string, announced: Announcement): Promise<Repository> {
+    const { cluster, fleet } = this.options;
+    const { generation, place } = announced;
+    let node = announced.node;
+    let isHere = this.#isSelf(node);
+    const peer = (): PeerApi => cluster.networkFor("reaching the backup").remoteNodes.agentOf(node);
+    const remote = new PeerStorage(peer, service, generation);
+    const route = (): Storage => {
+      // The fleet ends before the owners of data have stored their last writes.
+      const current = announcementOf(fleet);
+      if (current?.generation === generation) isHere = this.#isSelf(node = activeNodeOf(fleet, current));
+      return isHere ? this.dataStorage(service, generation) : remote;
+    };
+    const ask = async (): Promise<[string, string[]]> => [
+      await peer().backupSecret(service, generation),
+      isRecent(fleet, node) ? await peer().earlierBackupSecrets(service, generation) : [],
+    ];
+    const secrets = await Promise.try(() => route() === remote ? ask() : this.dataSecrets(service, generation))
       .catch((error: unknown) => {
         const cause = toCellError(error);
         throw amended(cause, { message: `asking ${this.#nameOf(node)}, which writes it: ${cause.message}` });
       });
-    const storage = isHere ? this.dataStorage(service, generation) : new PeerStorage(peer, service, generation);
-    return new Repository(place, storage, await BackupKey.derive(secret), "place");
+    return new Repository(place, movingStorage(route), await BackupKey.derive(...secrets), "place");
   }
 
-  /** The key of a service's data. Throws UNAVAILABLE unless this node writes that generation. */
-  dataSecret(service: string, generation: string): string {
-    return secretOfFolder(this.#required(generation).settings.keys, dataFolder(service));
+  /** The keys of a service's data. Throws UNAVAILABLE unless this node writes that generation. */
+  dataSecrets(service: string, generation: string): [string, string[]] {
+    return secretsOfFolder(this.#required(generation).settings, dataFolder(service));
   }
 
-  /** A service's folder of the place. It follows a change of credentials. Its methods throw like `dataSecret`. */
+  /** A service's folder of the place. It follows a change of credentials. Its methods throw like `dataSecrets`. */
   dataStorage(service: string, generation: string): Storage {
-    const current = (): Storage => this.#required(generation).place.storageOf(dataFolder(service));
-    return {
-      put: async (name, bytes) => await current().put(name, bytes),
-      get: async (name) => await current().get(name),
-      has: async (name) => await current().has(name),
-      list: (folder) => current().list(folder),
-      remove: async (name) => await current().remove(name),
-    };
+    return movingStorage(() => this.#required(generation).place.storageOf(dataFolder(service)));
   }
 
   #write(settings: WriterSettings, place: Place): void {
-    const { command, log, fleet } = this.options;
-    const collector = new Collector(this.options, Uint8Array.fromHex(settings.keys.publicKey));
-    const survey = async (): Promise<Survey> => {
-      await fleet.informed();
-      if (this.#writing?.settings === settings) announce(fleet, settings);
-      collector.collect();
-      const found = await surveyCluster(this.options, collector);
-      completeness.follow(found, () => writer);
-      return found;
-    };
     this.#forget();
-    const completeness = new Completeness(this.options, settings.generation);
-    const writer: BackupWriter = outsideCalls(() => new BackupWriter({ settings, place, command, survey, log }));
-    this.#writing = { settings, place, writer, collector, completeness };
+    const writing = this.#writing = new Writing(this.options, settings, place, false);
+    this.#briefing = settings.deputy === undefined ? undefined : new Briefing(this.options, writing, settings.deputy);
+    writing.start(() => {
+      if (this.#writing !== writing) return;
+      announce(this.options.fleet, settings);
+      this.#briefing?.tick();
+    });
   }
 
   /** Why this node does not write the backup that it should. */
@@ -216,7 +222,8 @@ export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
   }
 
   #required(generation: string): Writing {
-    if (this.#writing?.settings.generation === generation) return this.#writing;
+    const writing = [this.#writing, this.deputy.writing].find((one) => one?.settings.generation === generation);
+    if (writing !== undefined) return writing;
     throw new CellError("UNAVAILABLE", `the backup ${this.#obstacle() ?? "has just ended or moved"}`);
   }
 

@@ -31,6 +31,7 @@
  * - A snapshot of the store also where the writer has a member: a restored member already knows when to catch up or to wait.
  */
 export { ClusterBackupAdapter } from "./adapter.ts";
+export { isBackupDeputy } from "./announcement.ts";
 export type { ClusterPlaces } from "./cluster_places.ts";
 export { restoredDataAt } from "./restored_data.ts";
 export { readRestoreRecord, writeRestoreRecord } from "./restore_record.ts";

@@ -1,7 +1,7 @@
 import type { PeerApi } from "../../cluster/peer_api/mod.ts";
 import type { Storage, StoredObject } from "../../data/backup/mod.ts";
 
-/** A service's folder of the cluster's backup, which its owner reaches through the writer's agent. */
+/** A service's folder of the cluster's backup, which its owner reaches through the agent of the writer or its deputy. */
 export class PeerStorage implements Storage {
   constructor(
     private readonly writer: () => PeerApi,

@@ -9,11 +9,18 @@ const FORMAT = 1;
 export interface WriterSettings extends PlaceAccess {
   /** The name of the generation that this machine has begun. */
   readonly generation: string;
+  /** The id of the node that goes on while this one is away. */
+  readonly deputy?: string | undefined;
 }
 
 /** The path of the settings in a folder that is laid out like a home. Sandboxes hide `keys/` from services. */
 export function settingsFile(root: string = home()): string {
   return join(root, "keys/backup.json");
+}
+
+/** The path of the writer's settings on its deputy. */
+export function deputyFile(): string {
+  return join(home(), "keys/backup-deputy.json");
 }
 
 /** Undefined if this node writes no backup. Throws DATA_LOSS for a damaged file. */
@@ -36,9 +43,19 @@ export function writeSettings(settings: WriterSettings, root?: string): void {
   writeJson(settingsFile(root), { format: FORMAT, ...settings });
 }
 
+/** Undefined if this node has none as a deputy. The writer replaces a damaged file. */
+export function readDeputySettings(): WriterSettings | undefined {
+  return readJson(deputyFile(), checked);
+}
+
+/** Replaces the deputy's settings durably. */
+export function writeDeputySettings(settings: WriterSettings): void {
+  writeJson(deputyFile(), { format: FORMAT, ...settings });
+}
+
 function checked({ format, ...settings }: WriterSettings & { format: unknown }): WriterSettings {
   const texts: unknown[] = [settings.place, settings.generation, settings.keys.publicKey, settings.keys.secret];
-  texts.push(...Object.values(settings.variables));
+  texts.push(...Object.values(settings.variables), ...settings.earlierSecrets ?? []);
   if (format === FORMAT && texts.every((text) => typeof text === "string")) return settings;
   throw new TypeError("unknown settings");
 }

@@ -1,10 +1,12 @@
 /** The reasons for which `cell backup --to` is refused. */
-import { CellError } from "../../base/mod.ts";
+import { CellError, tooOldFor } from "../../base/mod.ts";
+import { EARLIER_BACKUP_KEYS_MAX } from "../../cluster/peer_api/mod.ts";
 import { KEY_LENGTH_MIN } from "../../data/backup/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import type { WriterKeys } from "../../service/agent_api/mod.ts";
 import { announcementOf } from "./announcement.ts";
-import { ClusterKey, type Place } from "./place/mod.ts";
+import { isRecent } from "./node_versions.ts";
+import { ClusterKey, type Place, type PlaceAccess } from "./place/mod.ts";
 import { ownBackupKeys, type SurveyedNode } from "./writer/mod.ts";
 
 /** Only an authority may write the backup, and only while no other live node does. */
@@ -42,6 +44,24 @@ export async function assertOwnKey(node: SurveyedNode, { secret }: WriterKeys): 
       `the key is that of the backup of ${service}, which the nodes store. ${advice}`,
     );
   }
+}
+
+/**
+ * Returns the earlier secrets of a place that goes on under other keys. Throws FAILED_PRECONDITION while a node would not
+ * understand them.
+ */
+export async function secretsBefore({ cluster, fleet }: SurveyedNode, before: PlaceAccess): Promise<string[]> {
+  const isOld = ({ id }: { id: string }): boolean => fleet.view?.node(id)?.spec !== undefined && !isRecent(fleet, id);
+  const old = (await cluster.overview.members()).find((member) => member.state !== "left" && isOld(member));
+  if (old !== undefined) {
+    throw new CellError("FAILED_PRECONDITION", `${old.name} ${tooOldFor("a change of the key")}. Run cell upgrade`);
+  }
+  const secrets = [before.keys.secret, ...before.earlierSecrets ?? []];
+  if (secrets.length <= EARLIER_BACKUP_KEYS_MAX) return secrets;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `the place has had ${secrets.length} keys. A further one needs a new place`,
+  );
 }
 
 /** The error of a command that belongs on the writer. */

@@ -1,6 +1,9 @@
 import { KIB, MIB, MINUTE } from "../../base/mod.ts";
 import type { PeerMethod } from "./peer_method.ts";
 
+/** How often the key of one place can be changed. Each earlier key costs an owner of data one run of scrypt. */
+export const EARLIER_BACKUP_KEYS_MAX = 64;
+
 const service = { name: "service", type: { kind: "string", maxLength: 128 } } as const;
 const path = { kind: "string", maxLength: 1 * KIB } as const;
 /** The writer refuses another generation than its own, because the caller would use an outdated key. */
@@ -17,7 +20,7 @@ const common = { from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as co
  * reaches its folder, and the writer answers only the nodes that have the service, and may read its secrets.
  */
 export const BACKUP_METHODS = {
-  /** Returns an envelope, also sealed for the backup's key; empty if this node cannot open it. Only the writer may ask. */
+  /** Returns an envelope, also sealed for the backup's key; empty if this node cannot open it. Only the writer and its deputy may ask. */
   sealedForBackup: {
     from: "agent",
     idempotent: true,
@@ -39,8 +42,24 @@ export const BACKUP_METHODS = {
     },
     resultStream: true,
   },
+  /** Gives the deputy the writer's settings as JSON, and its time of completeness or 0. Since 0.5.0. */
+  briefBackupDeputy: {
+    from: "agent",
+    idempotent: true,
+    params: [{ name: "settings", type: text }, { name: "wholeAtMs", type: time }],
+    result: { kind: "undefined" },
+  },
+  /** Returns the deputy's `ClusterBackupStatus.written` as JSON. Since 0.5.0. */
+  backupDeputyStatus: { from: "agent", idempotent: true, params: [], result: { kind: "string", maxLength: 4 * MIB } },
   /** Returns the key of the service's folder. */
   backupSecret: { from: "agent", idempotent: true, params: [...folder], result: path },
+  /** Returns the keys that the folder had before. Since 0.5.0. */
+  earlierBackupSecrets: {
+    from: "agent",
+    idempotent: true,
+    params: [...folder],
+    result: { kind: "array", items: path, maxItems: EARLIER_BACKUP_KEYS_MAX },
+  },
   putBackupObject: { ...common, params: [...object, { name: "bytes", type: content }], result: { kind: "undefined" } },
   /** Returns the object, or nothing if it is missing. */
   getBackupObject: { ...common, params: [...object], result: { kind: "array", items: content, maxItems: 1 } },

@@ -31,3 +31,4 @@ export {
 } from "./peer_methods.ts";
 export { PEER_SCHEMA, type PeerApi, type PeerValue } from "./peer_schema.ts";
 export type { PeerMethod } from "./peer_method.ts";
+export { EARLIER_BACKUP_KEYS_MAX } from "./backup_methods.ts";

@@ -34,6 +34,7 @@
 export { Envelope, type Reader } from "./secret_envelope.ts";
 export { ArtifactManager, type Spread } from "./artifact_manager.ts";
 export { areSealedFor, grantAll, grantVariables, takeBackupGrants } from "./backup_grants.ts";
+export { exportSettings, importSettings } from "./deputy_grants.ts";
 export { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 export { homePackageStore } from "./home_package_store.ts";
 export { decrypt, encrypt } from "./cipher.ts";

@@ -11,10 +11,12 @@ export interface WriterKeys {
 export interface ClusterBackupRequest {
   /** `s3://BUCKET/PREFIX`, or the absolute path of a folder on the node. */
   place: string;
-  /** The S3 settings. */
+  /** The S3 settings. If there are none, the present place keeps its own. */
   variables: { [name: string]: string };
   /** Null keeps the keys of the present place. */
   keys: WriterKeys | null;
+  /** Set if `keys` may replace those of the present place. Otherwise other keys are refused with ABORTED. */
+  replacesKey?: boolean;
 }
 
 /** How far the backup of one folder has come, according to the node that has it. */
@@ -28,12 +30,24 @@ export interface FolderProgress {
   problem: string | null;
 }
 
+/** The node that goes on with the backup while its writer is away. */
+export interface DeputyStatus {
+  node: string;
+  /** Whether it does so now. */
+  isActing: boolean;
+  /** Why it could not, as a phrase that follows its name. */
+  problem: string | null;
+}
+
 /** The state of the cluster's backup. */
 export interface ClusterBackupStatus {
   place: string;
   /** The name of the node that writes it. */
   node: string;
-  /** Null unless that node answers. */
+  deputy?: DeputyStatus;
+  /** The folders of the answering node. Set while neither the writer nor a deputy is reachable. */
+  ownFolders?: FolderProgress[];
+  /** Null unless that node answers, or its deputy acts. */
   written: {
     /** The backup has all changes of the cluster from before this time, with all data. A fault holds it still. */
     completeAt: Date | null;
@@ -60,6 +74,8 @@ export interface ClusterBackupApi {
   startClusterBackup(request: ClusterBackupRequest, isTrial: boolean): Promise<void>; // @remote
   /** Warns of the settings of the bucket that this node writes, in a phrase that follows "the backup"; null if all is well. */
   bucketWarning(): Promise<string | null>; // @remote @idempotent
+  /** Names the deputy, or with null none. A trial only checks that the node could be the deputy of `place`. */
+  setBackupDeputy(node: string | null, place: string, isTrial: boolean): Promise<void>; // @remote @idempotent
   /** The host folders that the user has neither included nor excluded, with the services that may write them. */
   undecidedFolders(): Promise<{ path: string; services: string[] }[]>; // @remote @idempotent
   /** Records whether the backup is to have a host folder, or may lack another node's own service. */

@@ -57,8 +57,8 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   /** See `LocalServices.makeRoom`. */
   makeRoom(base?: string, isShort?: boolean): Promise<void>;
   onPackageStored(): void;
-  /** Whether the node with this id is one of this node's managers. */
-  isManager(id: string): boolean;
+  /** Whether a node manages this one, or is the deputy of the backup. */
+  mayFetchAllCode(id: string): boolean;
 }
 
 /**
@@ -94,13 +94,13 @@ export class FleetArtifacts implements ArtifactsPort {
 
   /**
    * Like `ArtifactManager.servePackage`, for the node `caller`. Throws PERMISSION_DENIED if only pinned services have the
-   * package, unless the caller runs one of them or manages this node.
+   * package, unless the caller runs one of them or `mayFetchAllCode`.
    */
   servePackage(caller: string, sha256: string, base?: string): AsyncGenerator<Uint8Array, void, void> {
     const releases = this.options.releases().filter((release) => release.package === sha256);
     const isPrivate = releases.length > 0 &&
       releases.every((release) => holdersOf(release)?.includes(caller) === false);
-    if (!isPrivate || this.options.isManager(caller)) return this.manager.servePackage(sha256, base);
+    if (!isPrivate || this.options.mayFetchAllCode(caller)) return this.manager.servePackage(sha256, base);
     throw new CellError(
       "PERMISSION_DENIED",
       "the code of a service without placement is only for its nodes and their managers",

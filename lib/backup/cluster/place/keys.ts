@@ -48,6 +48,6 @@ export function sealPiece({ publicKey }: WriterKeys, bytes: Uint8Array): Uint8Ar
 }
 
 /** The secret of the objects below one folder of the place. It reveals nothing about the other folders' secrets. */
-export function secretOfFolder({ secret }: WriterKeys, folder: string): string {
+export function secretOfFolder({ secret }: Pick<WriterKeys, "secret">, folder: string): string {
   return createHmac("sha256", secret).update(folder).digest("hex");
 }

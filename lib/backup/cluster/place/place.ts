@@ -3,10 +3,12 @@ import { CellError, compareText, KIB, SECOND } from "../../../base/mod.ts";
 import {
   BackupKey,
   FolderStorage,
+  isTextList,
   oldVersionsWarning,
   Repository,
   type Storage,
   storageAt,
+  type StoredObject,
   type Variables,
 } from "../../../data/backup/mod.ts";
 import type { WriterKeys } from "../../../service/agent_api/mod.ts";
@@ -43,8 +45,10 @@ export interface PlaceAccess {
   /** The S3 settings. */
   readonly variables: Variables;
   readonly keys: WriterKeys;
+  /** The secrets of the writer's keys that `keys` have replaced, the latest first. */
+  readonly earlierSecrets?: readonly string[];
   /** Set for a folder at which a disk is mounted. After a boot without that disk, the backup must not begin anew beneath it. */
-  readonly isMountPoint?: boolean;
+  readonly isMountPoint?: boolean | undefined;
 }
 
 /** The period in which one machine writes the place. Each restore begins one. */
@@ -52,6 +56,11 @@ export interface Generation {
   readonly name: string;
   readonly number: number;
   readonly keyId: string;
+}
+
+/** The secrets of one folder of a place: the present one, and then the earlier ones. */
+export function secretsOfFolder({ keys, earlierSecrets = [] }: PlaceAccess, folder: string): [string, string[]] {
+  return [secretOfFolder(keys, folder), earlierSecrets.map((secret) => secretOfFolder({ secret }, folder))];
 }
 
 /** The folder of the place with the backup of a service's data. */
@@ -68,16 +77,36 @@ export class Place {
   readonly #storage: Storage;
   #checkedAtMs = -Infinity;
 
-  private constructor(readonly access: PlaceAccess, key: BackupKey, private generation: string | undefined) {
+  private constructor(
+    readonly access: PlaceAccess,
+    key: BackupKey,
+    private generation: string | undefined,
+    private readonly folder: string = CLUSTER,
+  ) {
     this.#storage = access.isMountPoint
       ? new FolderStorage(access.place, true)
       : storageAt(access.place, access.variables, "place");
-    this.cluster = new Repository(access.place, this.storageOf(CLUSTER), key, "place");
+    this.cluster = new Repository(access.place, this.storageOf(folder), key, "place");
   }
 
   /** Makes no request. Without the name of a `generation`, the place can only be read. Throws for missing credentials. */
   static async open(access: PlaceAccess, generation?: string): Promise<Place> {
-    return new Place(access, await BackupKey.derive(secretOfFolder(access.keys, CLUSTER)), generation);
+    return new Place(access, await BackupKey.derive(...secretsOfFolder(access, CLUSTER)), generation);
+  }
+
+  /** Opens a place for reading, with the earlier keys that it has stored for this key. */
+  static async openWithEarlierKeys(access: PlaceAccess): Promise<Place> {
+    const place = await Place.open(access);
+    const own = (await place.generations()).findLast(({ keyId }) => keyId === place.cluster.key.id);
+    if (own === undefined || !(await place.cluster.storage.get(own.name))?.length) return place;
+    const { earlierSecrets } = await place.cluster.readNote(own.name);
+    // A damaged note costs only the data that has no state under this key.
+    return isTextList(earlierSecrets) ? await Place.open({ ...access, earlierSecrets }) : place;
+  }
+
+  /** The same place with the deputy's states and pieces in place of the writer's. It removes no data. */
+  ofDeputy(): Place {
+    return new Place(this.access, this.cluster.key, this.generation, `${CLUSTER}/deputy`);
   }
 
   /** `access`, with what the requests so far have found out about the place. */
@@ -93,16 +122,40 @@ export class Place {
     });
   }
 
+  /** The key of one folder of the place. */
+  keyOf(folder: string): Promise<BackupKey> {
+    return BackupKey.derive(...secretsOfFolder(this.access, folder));
+  }
+
+  /** Lists the generations of all keys, oldest first. */
+  async generations(): Promise<(Generation & StoredObject)[]> {
+    const all = (await Array.fromAsync(this.storageOf(CLUSTER).list("generations"))).flatMap((object) => {
+      const generation = parseGeneration(object.name);
+      return generation === undefined ? [] : [{ ...object, ...generation }];
+    });
+    return all.sort((one, other) => one.number - other.number || compareText(one.name, other.name));
+  }
+
   /** The newest generation, under any key; undefined if the place has no backup. */
   async newestGeneration(): Promise<Generation | undefined> {
-    const all = (await this.#names("generations")).flatMap((name) => parseGeneration(name) ?? []);
-    return all.sort((one, other) => one.number - other.number || compareText(one.name, other.name)).at(-1);
+    return (await this.generations()).at(-1);
+  }
+
+  /** Whether a state's pieces are sealed for another key than this place was opened with. */
+  async hasOtherKey({ generation }: ListedState): Promise<boolean> {
+    const found = (await this.generations()).findLast(({ number }) => number === generation);
+    return found !== undefined && found.keyId !== this.cluster.key.id;
+  }
+
+  /** Returns a name for the generation after the newest. The first `assertOwn` under that name begins it. */
+  async nextGeneration(): Promise<string> {
+    const number = ((await this.newestGeneration())?.number ?? 0) + 1;
+    return `generations/${number}-${this.cluster.key.id}-${crypto.randomUUID().slice(0, 8)}`;
   }
 
   /** Takes the place from any other machine, and returns the name of the new generation. */
   async beginGeneration(): Promise<string> {
-    const number = ((await this.newestGeneration())?.number ?? 0) + 1;
-    this.generation = `generations/${number}-${this.cluster.key.id}-${crypto.randomUUID().slice(0, 8)}`;
+    this.generation = await this.nextGeneration();
     await this.#mark(this.generation);
     return this.generation;
   }
@@ -117,9 +170,9 @@ export class Place {
     this.#checkedAtMs = -Infinity;
     const startedMs = performance.now();
     const newest = await this.newestGeneration();
-    if (newest === undefined || (newest.number < own.number && newest.keyId === own.keyId)) {
+    if (newest === undefined || (newest.number < own.number && this.cluster.key.withId(newest.keyId))) {
       await this.#mark(own.name);
-      this.emptiedAtMs = startedMs;
+      if (newest === undefined || newest.keyId === own.keyId) this.emptiedAtMs = startedMs;
     } else if (newest.name !== own.name) throw takenError(newest.keyId === own.keyId);
     this.#checkedAtMs = startedMs;
     return own;
@@ -161,8 +214,9 @@ export class Place {
    * such as the service's own `backup`, and stays.
    */
   async removeData(service: string): Promise<void> {
+    if (this.folder !== CLUSTER) return;
     const folder = dataFolder(service);
-    const key = await BackupKey.derive(secretOfFolder(this.access.keys, folder));
+    const key = await this.keyOf(folder);
     const storage = this.storageOf(folder);
     if (await hasOtherKey(new Repository(this.access.place, storage, key, "place"))) return;
     for (const { name } of await Array.fromAsync(storage.list("nodes"))) {
@@ -175,8 +229,13 @@ export class Place {
     }
   }
 
+  /** The earlier keys lie in the generation's own object, so that a change of the key is one write. */
   #mark(generation: string): Promise<void> {
-    return this.#storage.put(`${CLUSTER}/${generation}`, new Uint8Array());
+    const { place, earlierSecrets } = this.access;
+    const unguarded = new PrefixedStorage(this.#storage, CLUSTER, async () => {});
+    return earlierSecrets === undefined
+      ? unguarded.put(generation, new Uint8Array())
+      : new Repository(place, unguarded, this.cluster.key).writeNote(generation, { earlierSecrets });
   }
 
   #names(folder: string): Promise<string[]> {
@@ -202,6 +261,6 @@ async function hasOtherKey(repository: Repository): Promise<boolean> {
 function takenError(isRestored: boolean): CellError {
   const why = isRestored
     ? "this node was restored on another machine, which writes the backup now. Switch one of the two off"
-    : "the place now has the backup of another cluster. Name another place with cell backup --to";
+    : "the place now has the backup of another cluster, or another key. Name another place with cell backup --to";
   return new CellError("FAILED_PRECONDITION", why);
 }

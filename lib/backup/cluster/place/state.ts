@@ -43,6 +43,8 @@ export interface ClusterFacts {
   readonly uncovered: readonly string[];
   /** A hash of eight digits that changes with each release. */
   readonly releases: string;
+  /** See `FleetView.codeClocks`. Absent before 0.5.0. */
+  readonly clocks?: Readonly<Record<string, number>>;
 }
 
 /** One archive of a state. */
@@ -57,6 +59,8 @@ export interface SavedPart {
 export interface State extends ClusterFacts {
   readonly format: number;
   readonly parts: readonly SavedPart[];
+  /** The state has all writes to the store from before this time. Absent without a deputy. */
+  readonly storeAtMs?: number;
 }
 
 /** A state, as its object's name describes it. */

@@ -20,7 +20,7 @@ export function hostFolderIn(service: Repository, node: string, path: string): R
 /** The backup that has a service's folder on `node`: `nodes/NODE` if that exists, and otherwise the service's own. */
 export async function storedFolderIn(service: Repository, node: string): Promise<Repository> {
   const own = below(service, `nodes/${node}`);
-  return (await own.generations()).length > 0 ? own : service;
+  return (await own.generationsOfAnyKey()).length > 0 ? own : service;
 }
 
 /** Like `storedFolderIn`, for a node that shares a service with others. Only one of them can use the service's own. */

@@ -8,6 +8,7 @@ import { failedAttempt, restoreStaged, stateIn } from "../../home/mod.ts";
 import type { Place } from "../place/mod.ts";
 import { writeSettings } from "../settings_file.ts";
 import { BackupReader, type RestoreRequest } from "./backup_reader.ts";
+import { assertNewestKey } from "./fitting_key.ts";
 import { keepMachineAddresses } from "./node_addresses.ts";
 import type { StoredService } from "./stored_service.ts";
 import type { PlannedFolder, PlannedService, RestorePlan } from "../restore_plan.ts";
@@ -120,6 +121,7 @@ async function takePlace(
 ): Promise<Pick<RestorePlan, "writeProblem">> {
   let generation: string;
   try {
+    await assertNewestKey(place);
     generation = await place.beginGeneration();
   } catch (error) {
     return { writeProblem: toCellError(error).message };

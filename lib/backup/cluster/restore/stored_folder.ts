@@ -51,7 +51,7 @@ export class StoredFolder {
 
   /** The last epoch in the backup. */
   async lastEpoch(): Promise<number> {
-    return Math.max(...(await (await this.open()).generations()).map(({ epoch }) => epoch));
+    return Math.max(...(await (await this.open()).generationsOfAnyKey()).map(({ epoch }) => epoch));
   }
 
   /** Makes the next writer verify every object. Its snapshots would otherwise go on with the damaged ones. */

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, errorCode, toCellError } from "../../../base/mod.ts";
-import { BackupKey, Repository } from "../../../data/backup/mod.ts";
+import { Repository } from "../../../data/backup/mod.ts";
 import { moveEntry, namesIn, removeTree } from "../../../data/changes/mod.ts";
 import { openSettingsIn, SealKey } from "../../../fleet/artifacts/mod.ts";
 import { UNRESTORED_FILE } from "../../../host/home/mod.ts";
@@ -14,7 +14,6 @@ import {
   hostFolderName,
   type Place,
   type SavedService,
-  secretOfFolder,
   storedFolderIn,
 } from "../place/mod.ts";
 import {
@@ -59,7 +58,7 @@ export class StoredService {
     const { place, stage, atMs } = context;
     const source = `${place.access.place}/${dataFolder(name)}`;
     const ofService = async (): Promise<Repository> => {
-      const key = await BackupKey.derive(secretOfFolder(place.access.keys, dataFolder(name)));
+      const key = await place.keyOf(dataFolder(name));
       return new Repository(source, place.storageOf(dataFolder(name)), key, "place");
     };
     const stored = (open: () => Promise<Repository>): StoredFolder => {

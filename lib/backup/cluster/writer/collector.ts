@@ -5,7 +5,7 @@ import { parseImageReference, PLATFORMS } from "../../../image/format/mod.ts";
 import { hasBlob, storedImage } from "../../../image/store/mod.ts";
 import { imagesOf, packagePath, type ReleaseImage } from "../../../package/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
-import { StoreSnapshot } from "./store_snapshot.ts";
+import { type Role, StoreSnapshot } from "./store_snapshot.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
 
 const RETRY_MS_MAX = 2 * MINUTE;
@@ -41,8 +41,8 @@ export class Collector implements Disposable {
   readonly #downloaded = new Set<string>();
 
   /** `publicKey` is that of the backup. */
-  constructor(private readonly node: SurveyedNode, private readonly publicKey: Uint8Array) {
-    this.store = new StoreSnapshot(node);
+  constructor(private readonly node: SurveyedNode, private readonly publicKey: Uint8Array, role: Role) {
+    this.store = new StoreSnapshot(node, role);
   }
 
   /** A phrase that follows "the cluster's backup"; undefined unless something has been missing for minutes. */

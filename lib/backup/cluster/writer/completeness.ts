@@ -43,6 +43,17 @@ export class Completeness {
     this.#wholeAtMs = this.#storedMs = readJson(progressFile(), read);
   }
 
+  /** The backup has everything from before this time. */
+  get wholeAtMs(): number | undefined {
+    return this.#wholeAtMs;
+  }
+
+  /** Takes the writer's time on its deputy, which goes on from there. */
+  inherit(wholeAtMs: number | undefined): void {
+    this.#wholeAtMs = wholeAtMs;
+    if (Math.abs((wholeAtMs ?? 0) - (this.#storedMs ?? 0)) > STORE_MS) this.store();
+  }
+
   /** Notes what the backup lacks, and now and then asks the nodes. */
   follow(survey: Survey, own: () => HomeProgress): void {
     const nowMs = performance.now();

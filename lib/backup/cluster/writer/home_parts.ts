@@ -24,7 +24,7 @@ export const BUSY_PARTS: readonly string[] = ["events", "store"];
 const SQLITE_HEADER_BYTES = 100;
 const STORE_FOLDER = "data/consensus";
 /** These files change while nothing happens, or belong to one machine. A restored node makes its own. */
-const UNSAVED = /^keys\/(?:coordinate\.json|backup\.json|restore\.json)$/;
+const UNSAVED = /^keys\/(?:coordinate\.json|backup(?:-deputy)?\.json|restore\.json)$/;
 const WATCHED = {
   node: ["node.toml", "state.db", "state.db-wal", "sealed", "registry", "keys"],
   busy: ["events", STORE_FOLDER, ...STORE_SNAPSHOT.names],
@@ -58,6 +58,11 @@ export function* homeParts(scratch: string, facts: HomeFacts): Generator<Part, v
   yield { name: "node", isImmutable: false, entries: () => nodeEntries(scratch, facts.records) };
   yield { name: "events", isImmutable: false, entries: () => EVENTS.entries(scratch, refuseOmission) };
   yield { name: "store", isImmutable: false, entries: () => storeEntries(scratch) };
+  yield* releaseParts(scratch, facts);
+}
+
+/** Yields the packages and blobs. */
+export function* releaseParts(scratch: string, facts: HomeFacts): Generator<Part, void, void> {
   // A deploy may have come between the facts and the copy of the state.
   const current = packagesIn(scratch).union(new Set(facts.current));
   const packages = current.union(new Set(facts.earlier));

@@ -7,7 +7,13 @@ import type { SurveyedNode } from "./surveyed_node.ts";
 /** A snapshot has the whole store, so the interval grows with its size. */
 const BYTES_PER_MS = 128 * KIB / SECOND;
 
-/** Keeps a current snapshot of the store in the writer's home, for as long as the writer has no member of it. */
+/** A node's task in the backup. */
+export type Role = "sole writer" | "writer" | "deputy";
+
+/**
+ * Keeps a current snapshot of the store in the writer's home, for as long as the writer has no member of it. A deputy always
+ * needs one, because the files of its member are of no use to the restored writer.
+ */
 export class StoreSnapshot implements AsyncDisposable {
   #client: StoreClient | undefined;
   /** The store's revision, rules and size limit at the last snapshot. A change of the last two has no revision. */
@@ -18,11 +24,16 @@ export class StoreSnapshot implements AsyncDisposable {
   #refusal: string | undefined;
   #isClosed = false;
 
-  constructor(private readonly node: SurveyedNode) {}
+  constructor(private readonly node: SurveyedNode, private readonly role: Role) {}
 
   /** The home has all writes of the store from before this time; undefined until the store has answered. */
   get completeAtMs(): number | undefined {
     return this.#isElsewhere() ? this.#completeAtMs : Infinity;
+  }
+
+  /** When the home was last known to have all writes of the store, or 0. Undefined where no other node stores states. */
+  get confirmedAtMs(): number | undefined {
+    return this.role === "sole writer" ? undefined : this.#completeAtMs ?? 0;
   }
 
   /** See `ClusterBackupStatus.uncovered`. */
@@ -36,7 +47,9 @@ export class StoreSnapshot implements AsyncDisposable {
 
   /** Saves the store if it has changed. Calls must not overlap. Throws like `saveSnapshot`. */
   async refresh(): Promise<void> {
-    if (!this.#isElsewhere() && !existsSync(storeSnapshotFile())) return await this.#disconnect();
+    if (!this.#isElsewhere() && !existsSync(storeSnapshotFile())) {
+      return await (this.role === "writer" && this.#isDeployedHere() ? this.#confirm() : this.#disconnect());
+    }
     if (performance.now() < this.#dueMs) return;
     try {
       this.#client ??= await connectAsCommand();
@@ -63,6 +76,19 @@ export class StoreSnapshot implements AsyncDisposable {
     await client?.[Symbol.asyncDispose]();
   }
 
+  /** A member that is cut off cannot tell that its keys are outdated, but a read fails. */
+  async #confirm(): Promise<void> {
+    const askedAtMs = Date.now();
+    try {
+      this.#client ??= await connectAsCommand();
+      await this.#client.range({ prefix: "", limit: 0 });
+      this.#completeAtMs = askedAtMs;
+      if (this.#isClosed) await this.#disconnect();
+    } catch {
+      await this.#disconnect();
+    }
+  }
+
   async #save(client: StoreClient): Promise<void> {
     // A new member here has the keys only once it votes.
     if (this.#isDeployedHere() && await this.#votesHere(client)) return rmSync(storeSnapshotFile(), { force: true });
@@ -86,13 +112,13 @@ export class StoreSnapshot implements AsyncDisposable {
 
   /** Whether this node has no member of a store that the cluster has, or had when the snapshot was saved. */
   #isElsewhere(): boolean {
-    if (this.#isDeployedHere()) return false;
-    const { cluster, fleet } = this.node;
+    const { cluster, fleet, store } = this.node;
+    if (store.service(STORE) !== undefined) return this.role === "deputy";
     return cluster.network?.remoteNodes.hasInstance(STORE) === true || fleet.absenceOf(STORE) !== undefined ||
       existsSync(storeSnapshotFile());
   }
 
   #isDeployedHere(): boolean {
-    return this.node.store.service(STORE) !== undefined;
+    return this.role !== "deputy" && this.node.store.service(STORE) !== undefined;
   }
 }

@@ -40,6 +40,8 @@ export interface Survey {
   readonly blobs: readonly string[];
   /** The home has all that the other nodes had before this time; undefined while something is still to arrive. */
   readonly collectedAtMs: number | undefined;
+  /** See `StoreSnapshot.confirmedAtMs`. */
+  readonly storeAtMs?: number | undefined;
 }
 
 interface Release {
@@ -62,6 +64,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
   const { store, cluster, fleet } = node;
   const members = await cluster.overview.members();
   const records = fleet.view?.recordsDigest() ?? "";
+  const clocks = fleet.view?.codeClocks() ?? {};
   await fleet.flushed();
   const deployed = store.services();
   const keptReleases: readonly Release[] = fleet.releaseArtifacts() ?? [];
@@ -115,6 +118,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
     uncovered: [...collector?.store.omissions() ?? [], ...awaited, ...omissions],
     releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
+    clocks,
   };
   return {
     facts,
@@ -124,6 +128,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     home: { records, current: stored(current), earlier: stored(earlier) },
     blobs: current.flatMap((release) => blobsOf(release.package, "all")),
     collectedAtMs: awaited.length > 0 ? undefined : collector?.store.completeAtMs,
+    storeAtMs: collector?.store.confirmedAtMs,
   };
 }
 

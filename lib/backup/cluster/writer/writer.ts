@@ -11,6 +11,7 @@ const LOOK_MS = 3 * SECOND;
 /** Events and the store are uploaded whole, so their interval grows with their size. */
 const BUSY = { intervalMsMin: 6 * SECOND, bytesPerMs: 64 * KIB / SECOND };
 const CHECK_MS = { s3: MINUTE, folder: 10 * SECOND };
+const STORE_SILENT_MS = 15 * SECOND;
 const FLUSH_MS_MAX = 3 * SECOND;
 /** A check of the place that takes longer counts as failed, as on a NAS that is away. */
 const CHECK_MS_MAX = MINUTE;
@@ -20,7 +21,9 @@ const DOWN_MS = MINUTE;
 /** The dependencies of a `BackupWriter`. */
 export interface WriterOptions {
   readonly settings: WriterSettings;
+  /** For a deputy, the result of `Place.ofDeputy`. */
   readonly place: Place;
+  readonly isDeputy?: boolean;
   /** The command that runs `serveUpload`. */
   readonly command: readonly string[];
   survey(): Promise<Survey>;
@@ -134,11 +137,13 @@ export class BackupWriter implements Disposable {
   }
 
   async #uploadChanges(): Promise<void> {
-    const { settings, command, survey } = this.options;
+    const { settings, command, survey, isDeputy = false } = this.options;
     await this.#check.running;
     const lookedAtMs = Date.now();
-    const { facts, home, blobs, collectedAtMs } = await survey();
-    const stamps = { node: JSON.stringify([facts, home, blobs, stampOf("node")]), busy: stampOf("busy") };
+    const { facts, home, blobs, collectedAtMs, storeAtMs } = await survey();
+    // Once the store answers again, a state has to say that its keys are later than those of the other node's state.
+    const busy = `${lookedAtMs - (storeAtMs ?? 0) < STORE_SILENT_MS} ${stampOf("busy")}`;
+    const stamps = { node: JSON.stringify([facts, home, blobs, stampOf("node")]), busy };
     const isDue = (dueMs: number): boolean => performance.now() >= dueMs;
     const suspects = [...this.#suspects];
     const verifies = isDue(this.#dueMs.verification) || suspects.length > 0;
@@ -147,7 +152,7 @@ export class BackupWriter implements Disposable {
       const prunes = isDue(this.#dueMs.pruning);
       const isRetry = this.#upload.error !== undefined;
       const ages = prunes || isRetry ? await this.#upkeep.ages() : {};
-      const order = { facts, home, readsBusyParts, verifies, suspects, ages, prunes, isRetry };
+      const order = { facts, home, isDeputy, storeAtMs, readsBusyParts, verifies, suspects, ages, prunes, isRetry };
       const uploaded = await uploadInChild(command, { settings, order }, this.#closed.signal);
       const { state, pieces, busyBytes, wasDamaged } = uploaded;
       const nowMs = performance.now();

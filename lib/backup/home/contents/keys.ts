@@ -11,7 +11,13 @@ const FOLDER = "keys";
  * The files that stay on their machine. Each creates its own secret for local processes, and two machines must not write
  * the cluster's backup.
  */
-const OF_MACHINE: readonly string[] = ["local.key", "backup.json", "restore.json", "restored-data.json"];
+const OF_MACHINE: readonly string[] = [
+  "local.key",
+  "backup.json",
+  "backup-deputy.json",
+  "restore.json",
+  "restored-data.json",
+];
 
 /**
  * The part of a backup with the node's identity, the cluster's authority key if the node has it, and a public node's
