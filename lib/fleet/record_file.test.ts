@@ -3,7 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, wr
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { StoredEntry } from "./core/mod.ts";
-import { readRecordFile, RecordFile } from "./record_file.ts";
+import { signRecord } from "./core/signed_record.ts";
+import { SAMPLE_CODE } from "./core/testing/sample_records.ts";
+import { mergeRecordFiles, readRecordFile, RecordFile } from "./record_file.ts";
 
 const CLUSTER = "ab".repeat(16);
 
@@ -77,4 +79,24 @@ test("the file of a newer cell is refused", async () => {
   await commit(entry(1));
   writeFileSync(path, readFileSync(path).with(19, 2));
   expect(() => readRecordFile(path)).toThrow("it has format 2, and this cell reads 1");
+});
+
+test("a merged file has the records of both in the order of their clocks", async () => {
+  const writer = "cd".repeat(16);
+  const at = (clock: number): StoredEntry => {
+    const draft = {
+      subject: "web",
+      clock,
+      author: { id: writer, name: "ann" },
+      body: SAMPLE_CODE,
+      endorsements: 0,
+      writer,
+    };
+    return { kind: "record", bytes: signRecord(draft, () => new Uint8Array(64)) };
+  };
+  const [own, other] = [newFile(), newFile()];
+  for (const one of [at(10), at(40), entry(1)]) await own.commit(one);
+  for (const one of [at(20), at(50)]) await other.commit(one);
+  mergeRecordFiles(other.path, own.path);
+  expect(readRecordFile(own.path)).toEqual({ cluster: CLUSTER, entries: [entry(1), at(10), at(20), at(40), at(50)] });
 });

@@ -1,16 +1,17 @@
 /**
  * The cluster's continuous backup: `cell backup --to`. `docs/operating/backups.md` is the manual.
  *
- * **One authority writes it** (`writer/`). It alone has the place's credentials. It uploads its home as archives in the
+ * **One authority writes it** (`writer/`). Only it and a `deputy/` have the credentials. It uploads its home as archives in the
  * format of `lib/backup/home`, and the owners of data run `lib/data/backup` through it. So a folder on that node works
  * like a bucket, and a board reaches only the folders of the services that it has.
  * The writer first copies the other nodes' packages, images, secrets and store keys into its home (`writer/collector.ts`).
  *
  * | object in the place (`place/`)              | content                                                        |
  * | ------------------------------------------- | -------------------------------------------------------------- |
- * | `cluster/generations/NUMBER-KEY-RANDOM`     | empty; the machine that wrote the last one may write and prune |
+ * | `cluster/generations/NUMBER-KEY-RANDOM`     | the earlier keys, if any; the last one's machine may write     |
  * | `cluster/states/NUMBER-SEQUENCE-TIME-HASH`  | the services and members at one time, and the names of pieces  |
  * | `cluster/pieces/RANDOM`                     | up to 4 MiB of an archive, sealed for the user's key           |
+ * | `cluster/deputy/states/…`, `…/pieces/…`     | the same two of the deputy, which a restore merges in          |
  * | `cluster/clock/SEQUENCE-RANDOM`             | the writers' run time, and when each state was first seen      |
  * | `cluster/probe`                             | random; the command has tried the storage                      |
  * | `data/SERVICE/…`                            | the backup of a service's data, under a key of its own         |
@@ -21,6 +22,10 @@
  * the services follow. It authenticates each object with that secret, because anybody with the public half can seal.
  *
  * **States expire and are proved like generations of data**, by the writers' run time (`Upkeep` of `lib/data/backup`).
+ *
+ * **A new key begins a generation**, whose object holds the earlier secrets under the new one. So from that one write on,
+ * the new key opens all data, also that of a node that is off, while each owner begins a snapshot under it. The pieces are
+ * uploaded again. Those of earlier states need the earlier key, since no node could seal them anew (`restore/fitting_key.ts`).
  *
  * **A restore changes nothing until it has all that can be read** (`restore/`). It then begins a generation, and replaces the home
  * as `cell restore FILE` does. The agent that starts next takes the data over, unless the backup lists other members.

@@ -124,7 +124,7 @@ export function grantVariables(
 }
 
 /** Gives the grant of `own` to the owner of `publicKey`, under the same reader's name. Returns whether it did. */
-function regrant(envelope: Envelope, own: SealKey, publicKey: Uint8Array): boolean {
+export function regrant(envelope: Envelope, own: SealKey, publicKey: Uint8Array): boolean {
   const reader = envelope.readers.find(({ sealKey }) => Buffer.compare(sealKey, own.publicKey) === 0);
   return reader !== undefined && envelope.shareWith({ ...reader, sealKey: publicKey }, own);
 }

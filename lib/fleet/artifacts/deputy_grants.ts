@@ -1,5 +1,5 @@
 /** Carries the settings that a backup's deputy has to a restored node, which does not have the deputy's key. */
-import { takeBackupGrants } from "./backup_grants.ts";
+import { regrant, takeBackupGrants } from "./backup_grants.ts";
 import type { SealKey } from "./node_seal_key.ts";
 import { EnvelopeStore } from "./secret_envelope_store.ts";
 
@@ -17,8 +17,7 @@ export function exportSettings({ from, to }: Folders, node: SealKey, backup: Uin
   const [source, target] = [new EnvelopeStore(from), new EnvelopeStore(to)];
   const files = new Map(copyLists(source, target).map((id) => [id, false]));
   for (const envelope of source.envelopes()) {
-    const own = envelope.readers.find(({ sealKey }) => Buffer.compare(sealKey, node.publicKey) === 0);
-    if (own !== undefined) envelope.shareWith({ ...own, sealKey: backup }, node);
+    regrant(envelope, node, backup);
     target.putEnvelope(envelope);
     files.set(envelope.id, envelope.isSealedFor(backup));
   }
