@@ -1,5 +1,4 @@
 import { expect, test } from "bun:test";
-import { $ } from "bun";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
@@ -11,8 +10,8 @@ import { deployNotes, KEY, NOTES, runStepsIfLost, untilBackedUp } from "./fixtur
 const SECOND_KEY = { CELL_BACKUP_KEY: "the second key of the tests" };
 
 test("the cluster's key is replaced twice in one place, and the last one alone restores all", async () => {
-  await using machines = TestCluster.ofHomes({ ann: {}, bob: {}, next: {} });
-  const [ann, bob, next] = machines.nodes as [ClusterNode, ClusterNode, ClusterNode];
+  await using machines = TestCluster.ofHomes({ ann: {}, bob: {}, past: {}, next: {} });
+  const [ann, bob, past, next] = machines.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
   await ann.up();
   await bob.ok(["join", await ann.token()]);
   await untilNodeSpecsKnown([ann, bob]);
@@ -48,13 +47,12 @@ test("the cluster's key is replaced twice in one place, and the last one alone r
   await next.ok([...pull("notes", "by-old"), "--at", at], { env: KEY });
   await next.ok(pull("gone", "by-new"), { env });
 
-  const earlier = JSON.parse((await next.ok([...restore, "--at", at], { env: KEY })).stdout);
+  const earlier = JSON.parse((await past.ok([...restore, "--at", at], { env: KEY })).stdout);
   expect(earlier.left.join("\n")).toContain("it has a newer key");
-  await runStepsIfLost(next, earlier);
-  await next.ok(["wait", "up", "notes"]);
-  expect(await next.call<number[]>("notes", "list")).toEqual([1]);
-  await next.kill();
-  await $`find ${next.home} -mindepth 1 -not -name node.toml -delete`;
+  await runStepsIfLost(past, earlier);
+  await past.ok(["wait", "up", "notes"]);
+  expect(await past.call<number[]>("notes", "list")).toEqual([1]);
+  await past.kill();
 
   await runStepsIfLost(next, JSON.parse((await next.ok(restore, { env })).stdout));
   for (const service of ["board", "notes"]) {
