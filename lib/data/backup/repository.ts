@@ -190,13 +190,10 @@ export class Repository {
     return dataHash === this.key.withId(keyId)?.hash(author.dataId) && epoch <= author.epoch;
   }
 
-  /** Whether `author` has written `newest` under another key. If so, the backup has the mark that lets it expire. */
+  /** Whether `author` has written `newest` under another key. */
   async #changesKey(newest: Generation, author: Author): Promise<boolean> {
     if (newest.keyId === this.key.id || newest.epoch > author.epoch) return false;
-    const mark = authorMark(newest.dataHash, author.dataId);
-    if (!this.continues(newest, author)) return await this.storage.has(mark);
-    await this.write(mark, new Uint8Array());
-    return true;
+    return await this.storage.has(authorMark(newest.dataHash, author.dataId));
   }
 
   async #readJson(name: string): Promise<Record<string, unknown>> {

@@ -27,11 +27,11 @@ test("neither node prunes the other's recent pieces, and the writer deletes what
   await addState(deputy, 1, ["old", "shared"]);
   await addState(deputy, 21, ["shared"]);
   await writer.cluster.write("pieces/uploading", new Uint8Array(1));
-  await prune(deputy);
+  await prune(deputy, {});
   expect((await writer.pieces()).sort()).toEqual(["pieces/of-writer", "pieces/uploading"]);
 
   await deputy.cluster.write("pieces/uploading", new Uint8Array(1));
-  await prune(writer);
+  await prune(writer, {});
   await pruneDeputyStates(writer);
   expect((await deputy.states()).map(({ sequence }) => sequence)).toEqual([21]);
   expect((await deputy.pieces()).sort()).toEqual(["pieces/shared", "pieces/uploading"]);
