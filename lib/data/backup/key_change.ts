@@ -2,8 +2,12 @@
 import { CellError } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import type { BackupKey } from "./backup_key.ts";
-import type { Generation } from "./repository.ts";
 import { REMEDIES, type SettingsSource } from "./variables.ts";
+
+interface KeyedGeneration {
+  readonly keyId: string;
+  readonly timeMs: number;
+}
 
 /**
  * The name of the object by which data recognizes its own generations without their key. Only the nodes with the data
@@ -16,8 +20,8 @@ export function authorMark(dataHash: string, dataId: string): string {
 /** The error for a generation that `key` does not open. It says which times `key` does open. */
 export function otherKeyError(
   key: BackupKey,
-  generation: Generation,
-  all: readonly Generation[],
+  generation: KeyedGeneration,
+  all: readonly KeyedGeneration[],
   source: SettingsSource,
 ): CellError {
   const { set, otherPlace } = REMEDIES[source];
