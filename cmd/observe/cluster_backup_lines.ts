@@ -1,4 +1,5 @@
 import { nameList, NOT_REACHABLE } from "../../lib/base/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import type { ClusterBackupStatus, FolderProgress } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { localTime } from "../options/time.ts";
@@ -53,6 +54,7 @@ function ownLine(folder: FolderProgress): string {
 }
 
 function folderName({ service, hostPath }: FolderProgress): string {
+  if (service === NUCLEUS) return "the event queue";
   return hostPath === undefined ? service : `${hostPath} of ${service}`;
 }
 

@@ -32,7 +32,7 @@ export {
   StoredEventsService,
   takePage,
 } from "./service/mod.ts";
-export { DEAD_BY_TIME, DELAYED_TABLES, type OutgoingHead } from "./storage/mod.ts";
+export { DEAD_BY_TIME, DELAYED_TABLES, type OutgoingHead, snapshotEvents } from "./storage/mod.ts";
 export type { Placement } from "./core/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";
 export { ACKNOWLEDGEMENTS, codecOf, type EventCluster, NUMBERED_EVENTS, SYNC_MESSAGE } from "./peers/mod.ts";

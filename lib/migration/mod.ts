@@ -47,7 +47,8 @@
  * - The store: its log, commands and snapshots.
  * - Data: a copy's state, journal and log of sent positions, the backup's lag, hung disks, `restored-data.json`.
  * - The cluster's backup: its place with the deputy's states and the earlier keys, `backup.json`, `backup-deputy.json`,
- *   `restore.json`, `backup-progress.json`.
+ *   `restore.json`, `backup-progress.json`. The snapshot of a node's events, in the place and in `events/restored/`, is
+ *   an `events.db` with that file's number.
  * - The node: history, metric totals, the DHT's files, the image store, link records, bundles, lendings, dropped hosts.
  * - Projects and the registry: schemas, the macro lock, records, sources and vouches.
  */

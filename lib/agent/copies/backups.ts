@@ -54,6 +54,9 @@ export interface SecretsSource {
   readonly unreadable: readonly string[];
 }
 
+/** The secrets of a folder that belongs to no release. */
+export const NO_SECRETS: SecretsSource = { current: () => Promise.resolve(new Map()), unreadable: [] };
+
 /** Backs up a service's data while this node owns it. It uses the settings and secrets of the newest release. */
 export class OwnedBackup {
   /** Resolves when the uploads that `end` has left running are over. */

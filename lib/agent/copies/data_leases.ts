@@ -120,7 +120,7 @@ export class DataLeases extends Ownership {
     await this.releaseAll(drain, timeoutMs);
     await this.node?.transfers.lastUploads;
     await this.manager.end(drain, drainAll);
-    await this.node?.uncopied.end();
+    await Promise.all([this.node?.uncopied.end(), this.node?.events.end()]);
     this.node?.close();
   }
 

@@ -31,6 +31,7 @@ import { CopyPeers } from "./copy_peers.ts";
 import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_options.ts";
 import { dataFindings, type LocalCopy, nodeDataStatus, ownedDataOf, uncopiedStatus } from "./data_status.ts";
+import { EventsBackup } from "./events_backup.ts";
 import { imageVolumesOf } from "./image_volumes.ts";
 import { RaftRecords } from "./raft_records.ts";
 import { StoppedData } from "./stopped_data.ts";
@@ -51,6 +52,7 @@ export class DataNode implements DataApi {
   readonly peers: CopyPeers;
   readonly transfers: Transfers;
   readonly uncopied: UncopiedFolders;
+  readonly events: EventsBackup;
   readonly #stopped: StoppedData;
   readonly #closed = new AbortController();
   readonly #copies = new Map<string, LocalCopy & Copy>();
@@ -59,6 +61,7 @@ export class DataNode implements DataApi {
   constructor(private readonly options: DataOptions, private readonly ownership: Ownership) {
     this.transfers = new Transfers(options);
     this.uncopied = new UncopiedFolders(options, this.transfers, (service) => this.#isCopy(service));
+    this.events = new EventsBackup(options);
     this.#stopped = new StoppedData(options, ownership);
     this.peers = new CopyPeers(
       options.cluster,
@@ -83,6 +86,7 @@ export class DataNode implements DataApi {
     return [
       ...[...this.#copies.values()].flatMap((copy) => progressOfCopy(copy, this.#stopped.review(copy))),
       ...this.uncopied.review().map(progressOfFolder),
+      ...this.events.review(),
     ];
   }
 
@@ -241,12 +245,17 @@ export class DataNode implements DataApi {
 
   /** Returns the findings about this node's copies of service data. */
   findings(): KnownFinding[] {
-    return [...[...this.#copies.values()].flatMap(dataFindings), ...this.uncopied.review().flatMap(folderFindings)];
+    return [
+      ...[...this.#copies.values()].flatMap(dataFindings),
+      ...this.uncopied.review().flatMap(folderFindings),
+      ...this.events.findings(),
+    ];
   }
 
   close(): void {
     this.#closed.abort();
     this.uncopied.close();
+    this.events.close();
     for (const { replica } of this.#copies.values()) replica.close();
     this.#records.close();
   }

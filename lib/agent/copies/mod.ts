@@ -4,7 +4,8 @@
  * is loaded on a node without replicated data and without a backup.
  *
  * `Transfers` backs up, pulls and replaces the data that this node owns. `UncopiedFolders` gives it the folders of
- * services without `[cell.data]`, and `StoppedData` those of stopped services.
+ * services without `[cell.data]`, and `StoppedData` those of stopped services. `EventsBackup` keeps this node's events
+ * in the cluster's backup.
  */
 export { DataLeases } from "./data_leases.ts";
 export { SyncService } from "./sync_service.ts";

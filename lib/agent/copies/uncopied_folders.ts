@@ -16,7 +16,7 @@ import {
 } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { isLent } from "../../state/mod.ts";
-import { OwnedBackup } from "./backups.ts";
+import { NO_SECRETS, OwnedBackup } from "./backups.ts";
 import type { DataOptions } from "./data_options.ts";
 import type { BackedUpFolder } from "./owned_data.ts";
 import type { Transfers } from "./transfers.ts";
@@ -25,7 +25,6 @@ import type { Transfers } from "./transfers.ts";
 const END_MS_MAX = 5 * MINUTE;
 /** The folder may be a disk, whose own folder only root can read. */
 const LOST_AND_FOUND = "/lost+found/";
-const NO_SECRETS = { current: () => Promise.resolve(new Map()), unreadable: [] };
 
 /** A service's own folder, or with `hostPath` a folder of the machine that it may write. */
 export interface FolderName {

@@ -10,6 +10,7 @@ import type { BackupNode } from "./backup_node.ts";
 import { choose } from "./choices.ts";
 import { ClusterPlaces } from "./cluster_places.ts";
 import { LOST_WRITER_PROBLEM, lostWriterOf, noteRemovals } from "./lost_writer.ts";
+import { eventsBackupName } from "./node_events.ts";
 import { deputyFile, settingsFile } from "./settings_file.ts";
 import type { WritingNode } from "./writer/mod.ts";
 
@@ -143,8 +144,9 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
     await (await this.#load()).stopClusterBackup();
   }
 
-  /** Only a node that has a service, and may read its secrets, gets at its backup. */
+  /** Only a node that has a service, and may read its secrets, gets at its backup. Each node gets at its own events. */
   #loadFor({ node }: PeerCaller, service: string): Promise<BackupNode> {
+    if (service === eventsBackupName(node)) return this.#load();
     const { fleet, readersOf } = this.options;
     const hasService = fleet.plan(service)?.reports.has(node) === true;
     if (hasService && readersOf(service).some(({ id }) => id === node)) return this.#load();

@@ -1,7 +1,9 @@
+import { conditionFor, unmetCondition } from "../../base/mod.ts";
 import type { BackupPlace, Repository } from "../../data/backup/mod.ts";
 import type { Fleet } from "../../fleet/mod.ts";
 import { type Announcement, announcementOf } from "./announcement.ts";
 import { choiceOf } from "./choices.ts";
+import { eventsBackupName } from "./node_events.ts";
 
 /** The dependencies of `ClusterPlaces`. */
 export interface PlacesOptions {
@@ -17,6 +19,8 @@ export interface PlacesOptions {
 /** Tells the owners of data where in the cluster's backup each folder of this node belongs. */
 export class ClusterPlaces {
   #last: Announcement | undefined;
+  /** Like `#last`, it outlasts the fleet. */
+  #selfId: string | undefined;
   /** The services that other nodes have had too. They stay here, so that a node's absence begins no new snapshot. */
   readonly #shared = new Set<string>();
 
@@ -61,6 +65,18 @@ export class ClusterPlaces {
       return repository;
     };
     return { ...place, id: `${place.id} ${isShared}`, open };
+  }
+
+  /** The place of this node's events. Undefined on the writer, whose states have them. */
+  ofEvents(): BackupPlace | undefined {
+    const { view } = this.options.fleet;
+    const writerId = this.#announced?.node;
+    this.#selfId = view?.self.id ?? this.#selfId;
+    if (writerId === undefined || this.#selfId === undefined || writerId === this.#selfId) return undefined;
+    const writer = view?.node(writerId);
+    // An earlier version refuses the folder.
+    if (writer?.isLive && unmetCondition([conditionFor("0.5.0")], writer.labels) !== undefined) return undefined;
+    return this.ofService(eventsBackupName(this.#selfId));
   }
 
   get #announced(): Announcement | undefined {

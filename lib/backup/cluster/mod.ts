@@ -17,6 +17,11 @@
  * | `data/SERVICE/…`                            | the backup of a service's data, under a key of its own         |
  * | `data/SERVICE/nodes/NODE/…`                 | the same for each further node with a folder of its own        |
  * | `data/SERVICE/nodes/NODE/hosts/HASH/…`      | the same for a host folder that the user has included          |
+ * | `data/nucleus/nodes/ID/…`                   | the same for a snapshot of the events of another node          |
+ *
+ * **Each node's events are in it.** The writer's are an archive of its states. Each other node backs up a snapshot of its own
+ * (`lib/agent/copies/events_backup.ts`), under a key of its own. A record says that it has events (`node_events.ts`), so that a
+ * restore misses them if they are gone. A node without events withdraws the record, and may then be off at no cost.
  *
  * **The user's key is on no node** (`place/keys.ts`). The writer has its public half, and a secret from which the keys of
  * the services follow. It authenticates each object with that secret, because anybody with the public half can seal.
@@ -38,6 +43,7 @@
 export { ClusterBackupAdapter } from "./adapter.ts";
 export { isBackupDeputy } from "./announcement.ts";
 export type { ClusterPlaces } from "./cluster_places.ts";
+export { announceEvents } from "./node_events.ts";
 export { restoredDataAt } from "./restored_data.ts";
 export { readRestoreRecord, writeRestoreRecord } from "./restore_record.ts";
 export { storedPublicKey } from "./settings_file.ts";

@@ -1,5 +1,5 @@
 import { Database } from "bun:sqlite";
-import { closeSync, openSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { MIB } from "../../base/mod.ts";
 import type { StoreChange, StoredJob, WaitingEvent } from "../core/mod.ts";
 import { DELAYED_TABLES, DelayedTable } from "./delayed_table.ts";
@@ -73,7 +73,8 @@ export class EventDatabase {
 
   /** Opens the database, and creates the file if it is missing. */
   constructor(path: string) {
-    closeSync(openSync(path, "a", 0o600));
+    // Closing an existing file would drop the locks of this process's other connections, such as a snapshot's.
+    if (!existsSync(path)) closeSync(openSync(path, "a", 0o600));
     const database = this.#database = new Database(path, { strict: true });
     try {
       const { user_version: format } = database.query("PRAGMA user_version").get() as { user_version: number };

@@ -28,6 +28,13 @@ export interface SavedService {
   readonly isRemoved?: true;
 }
 
+/** A member that stores events. */
+export interface NodeWithEvents {
+  readonly id: string;
+  /** Its name. */
+  readonly node: string;
+}
+
 /** The facts about the cluster that a restore shows before it changes anything. */
 export interface ClusterFacts {
   /** The cluster's id. */
@@ -37,6 +44,8 @@ export interface ClusterFacts {
   /** The names of the other members. */
   readonly members: readonly string[];
   readonly services: readonly SavedService[];
+  /** The nodes whose events have a folder in the place. Absent before 0.5.0. */
+  readonly events?: readonly NodeWithEvents[];
   /** The host names of its sites. */
   readonly hosts: readonly string[];
   /** See `ClusterBackupStatus.uncovered`. */

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { answerWithin, MINUTE, NOT_REACHABLE, SECOND, succeeds, toCellError } from "../../../base/mod.ts";
-import { home, readJson, writeJson } from "../../../host/home/mod.ts";
+import { home, NUCLEUS, readJson, writeJson } from "../../../host/home/mod.ts";
 import type { FolderProgress } from "../../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
-import type { SavedService } from "../place/mod.ts";
+import type { ClusterFacts, SavedService } from "../place/mod.ts";
 import type { Survey } from "./survey.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
 
@@ -35,6 +35,8 @@ export class Completeness {
   #omissions: readonly string[] = [];
   /** Since when each uncovered thing has been so, on the monotonic clock. */
   #uncoveredSinceMs = new Map<string, number>();
+  /** Since when the surveys have named each node with events, on the wall clock. */
+  #namedSinceMs = new Map<string, number>();
 
   /** `id` names the place and its generation. */
   constructor(private readonly node: SurveyedNode, private readonly id: string) {
@@ -61,14 +63,20 @@ export class Completeness {
     this.#uncoveredSinceMs = new Map(
       survey.facts.uncovered.map((what) => [what, this.#uncoveredSinceMs.get(what) ?? nowMs]),
     );
+    this.#namedSinceMs = new Map(
+      survey.facts.events?.map(({ node }) => [node, Math.min(this.#namedSinceMs.get(node) ?? Infinity, Date.now())]),
+    );
     if (nowMs - this.#reviewedAtMs >= REVIEW_MS) void this.review(survey, own);
   }
 
   /** Asks the nodes with data. Never throws. */
   async review({ facts }: Survey, own: () => HomeProgress): Promise<{ completeAt: Date | null; data: NodeProgress[] }> {
     this.#reviewedAtMs = performance.now();
-    const data = await progressOf(this.node, facts.services);
+    const told = await progressOf(this.node, facts);
     const { completeAtMs, hasLostState } = own();
+    // A restore finds a node's events only through a stored state that names the node.
+    const isNamed = (node: string): boolean => (completeAtMs ?? 0) > (this.#namedSinceMs.get(node) ?? Infinity);
+    const data = told.map((one) => one.service !== NUCLEUS || isNamed(one.node) ? one : { ...one, completeAt: null });
     const times = [completeAtMs, ...data.map(({ completeAt }) => completeAt?.getTime())];
     const isKnown = times.every((timeMs) => timeMs !== undefined);
     if (isKnown || hasLostState) this.#wholeAtMs = isKnown ? Math.min(...times) : undefined;
@@ -96,19 +104,16 @@ function progressFile(): string {
 }
 
 /** Returns the progress of all folders. A folder that no node accounts for has no time. */
-async function progressOf(node: SurveyedNode, services: readonly SavedService[]): Promise<NodeProgress[]> {
+async function progressOf(node: SurveyedNode, { services, events = [] }: ClusterFacts): Promise<NodeProgress[]> {
   const { cluster, fleet } = node;
   const covered = services.filter(({ backup, isRemoved, hostFolders }) =>
     !isRemoved && (backup === "cluster" || hostFolders)
   );
-  // A node may have data that the records do not show yet.
-  const holders = services.flatMap(({ name }) => [...fleet.plan(name)?.reports.values() ?? []])
-    .filter(({ node, status }) => status.isHeld && node.name !== cluster.name).map(({ node }) =>
-      [node.name, node] as const
-    );
+  // A node may have data or events that the records do not show yet.
+  const others = fleet.nodes().filter(({ id }) => id !== fleet.view?.self.id).map((node) => [node.name, node] as const);
   const silent = new Map<string, string>();
   const answers = await Promise.all(
-    [[cluster.name, undefined] as const, ...new Map(holders)].map(async ([name, other]) => {
+    [[cluster.name, undefined] as const, ...others].map(async ([name, other]) => {
       const asked = other === undefined
         ? node.progress()
         : other.isLive
@@ -121,7 +126,11 @@ async function progressOf(node: SurveyedNode, services: readonly SavedService[])
     }),
   );
   const told = answers.flat();
-  const untold = covered.flatMap((service) => expectedFolders(node, service)).filter((one) =>
+  const expected: ReturnType<typeof expectedFolders> = [
+    ...covered.flatMap((service) => expectedFolders(node, service)),
+    ...events.map(({ node }) => ({ service: NUCLEUS, node })),
+  ];
+  const untold = expected.filter((one) =>
     !told.some(({ service, hostPath, node }) =>
       service === one.service && hostPath === one.hostPath && (one.isAnywhere || node === one.node)
     )

@@ -16,6 +16,7 @@ import { STORE } from "../../../store/client/mod.ts";
 import { blobsOf } from "../../home/mod.ts";
 import { neededReleases } from "../../../state/mod.ts";
 import { choiceOf } from "../choices.ts";
+import { nodesWithEvents } from "../node_events.ts";
 import type { ClusterFacts, SavedService } from "../place/mod.ts";
 import { type Collector, hasPackage } from "./collector.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
@@ -115,6 +116,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
       ...ofUser.map((release) => savedService(node, release)),
       ...removedServices(node, names),
     ],
+    events: nodesWithEvents(fleet),
     hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
     uncovered: [...collector?.store.omissions() ?? [], ...awaited, ...omissions],
     releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),

@@ -1,0 +1,24 @@
+/** The record with which a node says that it stores events, and the name under which it backs them up. */
+import { tolerating } from "../../base/mod.ts";
+import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { NodeWithEvents } from "./place/mod.ts";
+
+const BACKUP_EVENTS: ExtensionType = { name: "backup-events", version: 1, signers: "members" };
+
+/** Stands for a service's name in the place, so that each node's events have a folder and a key of their own. */
+export function eventsBackupName(nodeId: string): string {
+  return `${NUCLEUS}/nodes/${nodeId}`;
+}
+
+/** Says whether the backup needs this node's events. Without room for the record, the backup stays incomplete. */
+export function announceEvents(fleet: Fleet, hasEvents: boolean): void {
+  const payload = hasEvents ? Uint8Array.of(1) : new Uint8Array();
+  tolerating(["RESOURCE_EXHAUSTED"], () => fleet.view?.extensions.write(BACKUP_EVENTS, "", payload));
+}
+
+/** The members whose events the backup needs, in a stable order. */
+export function nodesWithEvents(fleet: Fleet): NodeWithEvents[] {
+  const ids = fleet.view?.extensions.read(BACKUP_EVENTS).map(({ writer }) => writer) ?? [];
+  return ids.sort().flatMap((id) => fleet.view!.node(id) ?? []).map(({ id, name }) => ({ id, node: name }));
+}
