@@ -1,7 +1,8 @@
 /** Moves, or warns of, the stored events of a node that is drained, leaves, is removed or shuts down. */
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { answerWithin, counted, nameList, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { eventsFolder } from "../../lib/host/home/mod.ts";
+import { eventsFolder, restoredEventsFolder } from "../../lib/host/home/mod.ts";
 import type { EventTotals } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
@@ -34,6 +35,9 @@ export async function handOverEvents(agent: AgentClient, name: string): Promise<
 export async function stayingEvents(agent: AgentClient, name: string, nodeId?: string): Promise<string[]> {
   const hasEvents = existsSync(eventsFolder());
   if (nodeId === undefined && !hasEvents) return [];
+  if (nodeId !== undefined && existsSync(join(restoredEventsFolder(), nodeId))) {
+    return [`this node takes the events of ${name} over, as the restored backup has them`];
+  }
   const totals = await answerWithin(agent.eventTotals(nodeId).catch(() => null), COUNT_MS_MAX) ?? null;
   if (totals === null) return hasEvents ? [`the events on ${name} could not be counted, and stay there`] : [];
   return totalsText(totals) === "" ? [] : [onlyCopyText(name, totals)];

@@ -18,7 +18,7 @@ export interface ServiceOutcome {
 }
 
 /** Says what a restore brings back, and from when. */
-export function planLines({ place, node, timeMs, services, uncovered }: RestorePlan): string[] {
+export function planLines({ place, node, timeMs, services, events = [], uncovered }: RestorePlan): string[] {
   const width = Math.max(0, ...services.map(({ name }) => name.length));
   return [
     `${place} has the node ${node}. Its settings, code and secrets are of ${localTime(new Date(timeMs))}.`,
@@ -30,6 +30,7 @@ export function planLines({ place, node, timeMs, services, uncovered }: RestoreP
         }`
       ),
     ]),
+    ...events.map((folder) => `  the events of ${folder.node}: ${dataText(folder)}`),
     ...uncovered.map((what) => `The backup lacks ${what}.`),
   ];
 }
@@ -64,7 +65,7 @@ export function commandsIfLost(
 
 /** Lists the steps that are left to the user. */
 export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]): string[] {
-  const { place, node, members, hosts, services, storeSnapshot, writeProblem } = plan;
+  const { place, node, members, hosts, services, events = [], storeSnapshot, writeProblem } = plan;
   const waiting = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "waits"));
   // The data of a stopped service has to come to this node too.
   const stopped = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "stopped"));
@@ -82,6 +83,9 @@ export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]
       ...waiting.filter((service) => service.hasData && !lacksData(service)).map(({ name }) =>
         `If ${name} still waits while all members run, give it the most recent copy: cell data takeover ${name}`
       ),
+      ...events.filter(({ dataAtMs }) => dataAtMs !== null).map(({ node: other }) =>
+        `The events of ${other} wait here. They become those of ${node} if you remove ${other}`
+      ),
       `Only if ${nameList(members)} will never return: ${ifLost}`,
     ],
     ...storeSnapshot !== null && members.length === 0 ? [`To bring the store's keys back: ${ifLost}`] : [],
@@ -95,16 +99,16 @@ export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]
 }
 
 /** One line for each folder whose newest state is damaged, and that has an intact earlier one. */
-export function earlierStateLines({ services }: RestorePlan): string[] {
-  return services.flatMap(namedFolders).filter(({ isDamaged, dataAtMs }) => isDamaged && dataAtMs !== null)
+export function earlierStateLines(plan: RestorePlan): string[] {
+  return allFolders(plan).filter(({ isDamaged, dataAtMs }) => isDamaged && dataAtMs !== null)
     .map(({ what, dataAtMs }) =>
       `The backup of ${what} is damaged. Its newest intact state is of ${localTime(new Date(dataAtMs!))}.`
     );
 }
 
 /** One line for each folder that is missing, incomplete or older than the backup. */
-export function lossLines({ services }: RestorePlan): string[] {
-  return services.flatMap(namedFolders).filter(({ warning }) => warning !== null)
+export function lossLines(plan: RestorePlan): string[] {
+  return allFolders(plan).filter(({ warning }) => warning !== null)
     .map((folder) => `${folder.what}: ${dataText(folder)}`);
 }
 
@@ -117,6 +121,10 @@ export function outcomeLines(outcomes: readonly ServiceOutcome[]): string[] {
 function dataText({ dataAtMs, warning }: PlannedFolder): string {
   if (dataAtMs === null) return warning ?? "no data";
   return `data of ${localTime(new Date(dataAtMs))}${warning === null ? "" : `; ${warning}`}`;
+}
+
+function allFolders({ services, events = [] }: RestorePlan): (PlannedFolder & { what: string })[] {
+  return [...services.flatMap(namedFolders), ...events.map((one) => ({ ...one, what: `the events of ${one.node}` }))];
 }
 
 /** The folders of a service, apart from the host folders that stay. */

@@ -21,6 +21,9 @@
  * not. A publisher that gets an error must therefore assume, as with any call, that the event may have been handled.
  * A publisher with copies has stored the event itself, so it goes on after `queuedHandlers` (`lib/data/gate`).
  *
+ * **The cluster's backup has each node's events** (`lib/backup/cluster`). A restore leaves those of the other nodes in
+ * `events/restored/`, and the restored node adopts them when their node is removed (`service/restored_events.ts`).
+ *
  * **An agent loads this module lazily**: only once it has a handler, a stored event, or a request about either.
  */
 export {
@@ -29,6 +32,7 @@ export {
   DeadLetterFindings,
   EventHub,
   EventsService,
+  settleRestoredEvents,
   StoredEventsService,
   takePage,
 } from "./service/mod.ts";

@@ -12,7 +12,7 @@ import type {
   Placement,
   StoredEventsService,
 } from "../../events/mod.ts";
-import { eventsFolder, formatInstanceId, parseInstanceId } from "../../host/home/mod.ts";
+import { eventsFolder, formatInstanceId, parseInstanceId, restoredEventsFolder } from "../../host/home/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
@@ -75,6 +75,7 @@ export class EventHubAdapter {
   /** Resumes the stored events of the previous agent, and their hand-over if this node is drained. */
   begin(): void {
     if (existsSync(eventsFolder())) void this.#open().then(({ stored }) => stored.handOverAfterDrain());
+    if (existsSync(restoredEventsFolder())) void this.#settleRestored();
     this.scheduleRefresh();
   }
 
@@ -156,6 +157,16 @@ export class EventHubAdapter {
       const untilDrained = (afterMs: number) => this.#untilDrained(afterMs);
       const stored = new StoredEventsService(hub, service.queries, { name: cluster.name, untilDrained, log: this.log });
       return this.#opened = { hub, service, stored, deadLetters: new DeadLetterFindings(hub.store) };
+    });
+  }
+
+  async #settleRestored(): Promise<void> {
+    const { settleRestoredEvents } = await import("../../events/mod.ts");
+    await settleRestoredEvents((await this.#open()).hub, {
+      folder: restoredEventsFolder(),
+      signal: this.fleet.ended,
+      isRemoved: (node) => this.cluster.network?.revoked().includes(node) === true,
+      log: this.log,
     });
   }
 

@@ -17,6 +17,11 @@ export interface PlannedHostFolder extends PlannedFolder {
   readonly isPresent?: true;
 }
 
+/** The events of another node. They wait in the home until that node is removed, or returns. */
+export interface PlannedEvents extends PlannedFolder {
+  readonly node: string;
+}
+
 /** A service that a restore brings back. One without data has neither a time nor a warning. */
 export interface PlannedService extends PlannedFolder {
   readonly name: string;
@@ -52,6 +57,7 @@ export interface RestorePlan {
   /** The other members. If there are any, the restore starts no data by itself. */
   readonly members: readonly string[];
   readonly services: readonly PlannedService[];
+  readonly events?: readonly PlannedEvents[];
   readonly hosts: readonly string[];
   readonly uncovered: readonly string[];
   /** The restored file with the store's keys; null if the node had a member, or the cluster no store. */

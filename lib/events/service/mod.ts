@@ -6,11 +6,12 @@
  *
  * `StoredEventsService` pages through the stored events of all nodes. `EventHandOver` moves events off a node that is
  * drained or leaves, and `BacklogReporter` reports their counts to other nodes. `DeadLetterFindings` supplies the
- * warnings of `cell health`.
+ * warnings of `cell health`. `restored_events.ts` adopts the events of lost nodes after a restore.
  */
 export { DeadLetterFindings } from "./dead_letter_findings.ts";
 export { EventHub } from "./event_hub.ts";
 export { EventsService } from "./events_service.ts";
+export { settleRestoredEvents } from "./restored_events.ts";
 export { StoredEventsService } from "./stored_events_service.ts";
 export { absentNodeFindings } from "./absent_node_findings.ts";
 export { type BundledEvents, takePage } from "./bundled_events.ts";

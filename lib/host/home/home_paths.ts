@@ -115,6 +115,11 @@ export function eventsFolder(): string {
   return join(home(), "events");
 }
 
+/** The folder with the other nodes' events that a restore has downloaded, by node id. It need not exist. */
+export function restoredEventsFolder(homePath: string = home()): string {
+  return join(homePath, "events", "restored");
+}
+
 /** The folder with this node's knowledge of the nodes that it exchanges bundles with. It need not exist. */
 export function bundlesFolder(): string {
   return join(home(), "bundles");

@@ -81,6 +81,7 @@ export {
   portOwnerFile,
   recordsFile,
   registryDirectory,
+  restoredEventsFolder,
   runDirectory,
   sealedFolder,
   socketFile,

@@ -20,6 +20,7 @@ import {
 import type { PlannedService, RestorePlan } from "../restore_plan.ts";
 import { addDeputyFiles, addedParts } from "./deputy_files.ts";
 import { assertKeyFits } from "./fitting_key.ts";
+import { StoredEvents } from "./stored_events.ts";
 import { StoredService } from "./stored_service.ts";
 
 /** The user's input to a restore. */
@@ -110,6 +111,13 @@ export class BackupReader {
     return services.filter(({ isRemoved }) => !(isRemoved && isDrill)).map((saved) =>
       new StoredService(saved, context)
     );
+  }
+
+  /** The events of the other members. */
+  events(stage: string, isDrill: boolean): StoredEvents[] {
+    const { state: { node, members, events = [] }, atMs } = this.chosen;
+    const context = { place: this.place, node, atMs, stage, downloads: this.folder, isDrill };
+    return events.filter((one) => members.includes(one.node)).map((saved) => new StoredEvents(saved, context));
   }
 
   /** The plan for these services. A removed one without files in the backup is no loss. */

@@ -10,8 +10,9 @@ import { writeSettings } from "../settings_file.ts";
 import { BackupReader, type RestoreRequest } from "./backup_reader.ts";
 import { assertNewestKey } from "./fitting_key.ts";
 import { keepMachineAddresses } from "./node_addresses.ts";
+import type { StoredEvents } from "./stored_events.ts";
 import type { StoredService } from "./stored_service.ts";
-import type { PlannedFolder, PlannedService, RestorePlan } from "../restore_plan.ts";
+import type { PlannedEvents, PlannedFolder, PlannedService, RestorePlan } from "../restore_plan.ts";
 import { readRestoreRecord, writeRestoreRecord } from "../restore_record.ts";
 import { writeRestoredTimes } from "../restored_data.ts";
 
@@ -40,7 +41,7 @@ export function planRestore(request: RestoreRequest): Promise<PlannedRestore> {
     }
     assertNoServices();
     return {
-      plan: await preview(request, (service) => service.describe()),
+      plan: await preview(request, "describe"),
       isInPlace: false,
       replaced: deployedHere(),
     };
@@ -49,13 +50,10 @@ export function planRestore(request: RestoreRequest): Promise<PlannedRestore> {
 
 /** Downloads all that `restoreCluster` needs while the agent may still run. Only this shows which states are damaged. */
 export function downloadRestore(request: RestoreRequest): Promise<RestorePlan> {
-  return attempt(request, () => preview(request, (service) => service.download()));
+  return attempt(request, () => preview(request, "download"));
 }
 
-async function preview(
-  request: RestoreRequest,
-  read: (service: StoredService) => Promise<PlannedService>,
-): Promise<RestorePlan> {
+async function preview(request: RestoreRequest, read: "describe" | "download"): Promise<RestorePlan> {
   const reader = await BackupReader.open(request, downloadsFolder());
   const stage = join(downloadsFolder(), "preview");
   await removeTree(stage);
@@ -63,8 +61,10 @@ async function preview(
   try {
     await reader.unpackNode(stage);
     const services: PlannedService[] = [];
-    for (const service of reader.services(stage, false)) services.push(await read(service));
-    return reader.plan(stage, services);
+    for (const service of reader.services(stage, false)) services.push(await service[read]());
+    const events: PlannedEvents[] = [];
+    for (const stored of reader.events(stage, false)) events.push(await stored[read]());
+    return { ...reader.plan(stage, services), events };
   } finally {
     await removeTree(stage);
   }
@@ -84,7 +84,12 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
         const planned = await service.download();
         downloads.set(request.refusesEarlier ? withoutEarlierStates(planned) : planned, service);
       }
-      const found = reader.plan(stage, [...downloads.keys()]);
+      const events = new Map<PlannedEvents, StoredEvents>();
+      for (const stored of reader.events(stage, isDrill)) {
+        const planned = await stored.download();
+        events.set(request.refusesEarlier ? refused(planned) : planned, stored);
+      }
+      const found = { ...reader.plan(stage, [...downloads.keys()]), events: [...events.keys()] };
       const isAlone = isDrill || found.members.length === 0;
       const copied = found.services.filter(({ hasData, dataAtMs }) => hasData && dataAtMs !== null);
       const takeovers = await Promise.all(
@@ -95,12 +100,13 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
       if (!isAlone && request.atMs === null) writeRestoredTimes(copied, stage);
       keepMachineAddresses(stage);
       if (isDrill) rmSync(join(stage, relative(home(), notifyFile())), { force: true });
-      const plan = { ...found, ...isDrill ? {} : await takePlace(reader.place, downloads, stage) };
+      const plan = { ...found, ...isDrill ? {} : await takePlace(reader.place, downloads, events, stage) };
       writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers }, stage);
       // A failure deletes the stage, so the data moves there last.
       mkdirSync(join(stage, "data"), { recursive: true, mode: 0o700 });
       for (const service of plan.services) await downloads.get(service)!.moveIntoPlace(service);
       syncPath(join(stage, "data"));
+      for (const [planned, stored] of events) stored.moveIntoPlace(planned);
       return plan;
     });
     await removeTree(downloadsFolder());
@@ -117,6 +123,7 @@ export function forgetDownloads(): Promise<void> {
 async function takePlace(
   place: Place,
   downloads: ReadonlyMap<PlannedService, StoredService>,
+  events: ReadonlyMap<PlannedEvents, StoredEvents>,
   stage: string,
 ): Promise<Pick<RestorePlan, "writeProblem">> {
   let generation: string;
@@ -128,13 +135,16 @@ async function takePlace(
   }
   writeSettings({ ...place.knownAccess, generation }, stage);
   for (const [planned, service] of downloads) await service.distrustDamaged(planned);
+  for (const [planned, stored] of events) await stored.distrustDamaged(planned);
   return {};
 }
 
 function withoutEarlierStates(service: PlannedService): PlannedService {
-  const refused = <Folder extends PlannedFolder>(folder: Folder): Folder =>
-    folder.isDamaged ? { ...folder, dataAtMs: null } : folder;
   return { ...refused(service), hostFolders: (service.hostFolders ?? []).map(refused) };
+}
+
+function refused<Folder extends PlannedFolder>(folder: Folder): Folder {
+  return folder.isDamaged ? { ...folder, dataAtMs: null } : folder;
 }
 
 /** A damaged `state.db` is a reason for a restore, and no obstacle. */
