@@ -91,9 +91,12 @@ export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]
     ...storeSnapshot !== null && members.length === 0 ? [`To bring the store's keys back: ${ifLost}`] : [],
     ...services.flatMap(dataSteps),
     ...writeProblem === undefined ? [] : [
-      `Nothing is backed up, because the place cannot be written (${writeProblem}). Make it writable, and run with its ` +
-      `key as CELL_BACKUP_KEY: ${commandText("backup", "--to", place)}`,
+      `Nothing is backed up, because this node cannot write the place (${writeProblem}). Once it can, run with the ` +
+      `place's present key as CELL_BACKUP_KEY: ${commandText("backup", "--to", place)}`,
     ],
+    ...members.length > 0 && place.startsWith("s3://")
+      ? [`The backup has no deputy now. To let it go on while ${node} is away: cell backup --deputy NODE`]
+      : [],
     "Add your CI's ssh key to this machine again, if it deploys.",
   ];
 }

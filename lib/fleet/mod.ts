@@ -41,7 +41,7 @@
  *
  * **A roll-out** (`core/rollout_waves.ts`) updates the chosen nodes in waves of 1, 2, 4. Each node reads the statuses
  * of the nodes in earlier waves. A single "failed" status reverts every node to the previous release. The writer or its
- * deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
+ * substitute then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
  * A rollback is a roll-out with a single wave (`core/rollback_trial.ts`).
  *
  * **Species and canaries** (`core/old_species.ts`, `core/canary.ts`). A release lists the old species that run beside

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RestoreReport } from "../../cmd/restore/run_restore.ts";
 import { MINUTE } from "../../lib/base/mod.ts";
-import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { IS_SOAK, lacksTools } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { postgresService } from "../data/databases/postgres_service.ts";
 import { removeSegmentsAfterAll } from "../data/databases/shared_memory.ts";
@@ -17,6 +17,8 @@ import { deployNotes, KEY, NOTES, restore, runStepsIfLost, untilBackedUp } from 
 
 const PLACE = "s3://bucket/home";
 const LOST_MS_MAX = MINUTE;
+/** How long the others go on without the node that has set the backup up. */
+const AWAY_MS = IS_SOAK ? 10 * MINUTE : LOST_MS_MAX;
 /** Each of pgbench's transactions adds one amount to all four tables. */
 const IS_BALANCED = `SELECT count(DISTINCT total) = 1 FROM (
   SELECT sum(abalance) AS total FROM pgbench_accounts UNION ALL SELECT sum(tbalance) FROM pgbench_tellers UNION ALL
@@ -46,7 +48,7 @@ async function deployStarter(node: ClusterNode): Promise<void> {
 removeSegmentsAfterAll();
 
 test.skipIf(whyNoHomeStage() !== undefined || lacksSeaweed() || lacksTools("pg_ctlcluster", "bwrap", "busybox"))(
-  "three nodes burn, and one restore with its steps brings back every service with all but its last minute",
+  "the first node is away, then all burn, and one restore brings back every service with all but its last minute",
   async () => {
     await using s3 = new Seaweed();
     await using cleanup = new AsyncDisposableStack();
@@ -79,22 +81,24 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksSeaweed() || lacksTools("pg_c
 
     await s3.ready();
     const envFile = Object.entries(s3.variables).map((pair) => pair.join("=")).join("\n");
-    await ann.ok(["backup", "--to", PLACE, "--env-file", ann.write(".env.s3", envFile)], { env: KEY });
+    const options = ["--env-file", ann.write(".env.s3", envFile), "--deputy", "bob", "--yes"];
+    await ann.ok(["backup", "--to", PLACE, ...options], { env: KEY });
     await untilBackedUp(ann, []);
     expect((await ann.ok(["status"])).stdout).toContain(`${PLACE} is complete up to`);
     await ann.ok(["health", "--all"]);
 
+    await ann.kill();
     const counts = new Map<number, number>();
     await until(
       async () => {
         counts.set(Date.now(), Number(await query(cid, "SELECT count(*) FROM pgbench_history")));
-        return Date.now() - counts.keys().next().value! > LOST_MS_MAX;
+        return Date.now() - counts.keys().next().value! > AWAY_MS;
       },
       "transactions that must survive",
-      5 * MINUTE,
+      AWAY_MS + 5 * MINUTE,
     );
     const burntAtMs = Date.now();
-    await Promise.all([ann, bob, cid].map((node) => node.kill()));
+    await Promise.all([bob, cid].map((node) => node.kill()));
     await $`rm -rf ${ann.home} ${bob.home} ${cid.home}`;
 
     const source = [PLACE, "--env-file", next.write(".env.s3", envFile)] as const;

@@ -25,7 +25,7 @@ test("a node that fails on a finished release while it is cut off undoes it nowh
   expect(world.running("hello")).toEqual(["ann v2", "bob v2", "cid v2"]);
 });
 
-test("a deputy's signature starts no code on a node that refuses the author, also on one that joins later", () => {
+test("a substitute's signature starts no code on a node that refuses the author, also on one that joins later", () => {
   const world = new SimulatedFleet({ nodes: [{}, ANN_ONLY, {}, ANN_ONLY], later: 1 });
   const [ann, , cid, dan] = world.nodes as Four;
   cid.keep("hello", "guest", { keep: "every-node" });
@@ -50,14 +50,14 @@ test("naming a manager as the author makes no node obey the signer", () => {
 });
 
 test.each([["v2", [2, 1]], ["bad", [1]]])(
-  "the author takes %s back from a deputy that it does not obey",
+  "the author takes %s back from a substitute that it does not obey",
   (word, numbers) => {
     const { world } = withHello({ nodes: [{ ...ANN_ONLY, capacity: 0 }, {}, {}] }, { keep: 2 });
     const [ann, bob] = world.nodes as Four;
     ann.keep("hello", word);
     world.until(() => bob.core.plan("hello")!.code.lastNumber === 2, "the release is out");
     ann.crash();
-    world.until(() => bob.core.plan("hello")!.code.phase !== "rolling", "a deputy ends the roll-out");
+    world.until(() => bob.core.plan("hello")!.code.phase !== "rolling", "a substitute ends the roll-out");
     ann.start();
     world.settle();
     expect(ann.changes.require("hello").releases.map(({ number }) => number)).toEqual(numbers);
@@ -94,7 +94,7 @@ test("two authors whose replica nodes refuse each other do not take turns", () =
   expect(world.nodes[0]!.core.records.table.get("code", "hello")).toBe(before!);
 });
 
-test("records of a removed manager without a deputy ask for a deploy, and are not refused again and again", () => {
+test("records of a removed manager without a substitute ask for a deploy, and are not refused again and again", () => {
   const managers = ["ann", "dan"];
   const { world } = withHello({
     nodes: [{ managers, capacity: 0 }, { managers }, { managers }, { managers }],

@@ -1,7 +1,7 @@
 /**
  * Re-signs (endorses) the records of a service's releases (`CodeRecord`) and settings (`SizeRecord`). A node applies a
  * record only if it accepts both the author and the signer as managers, so re-signing grants no extra rights. Another
- * node, the deputy, signs when the author cannot, and the author signs its record again when it returns.
+ * node, the substitute, signs when the author cannot, and the author signs its record again when it returns.
  */
 import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
 import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
@@ -15,7 +15,7 @@ const KINDS = ["size", "code"] as const;
 /** A node that has a service according to its last status. The node may be down or partitioned. */
 type ReplicaNode = Pick<Report, "node" | "status">;
 
-/** Re-signs records on this node, either as their author or as the deputy of an absent author. */
+/** Re-signs records on this node, either as their author or as the substitute of an absent author. */
 export class RecordEndorser {
   /** Records that this node has signed and another node has replaced, by key, until `reclaim` has looked at them. */
   readonly #displaced = new Map<string, Signed>();
@@ -53,7 +53,7 @@ export class RecordEndorser {
   }
 
   /**
-   * Signs the result of a roll-out, and re-signs records whose signer was removed from the cluster or had an expired certificate, if `deputyOf`
+   * Signs the result of a roll-out, and re-signs records whose signer was removed from the cluster or had an expired certificate, if `substituteOf`
    * chooses this node.
    */
   endorse(plan: Plan, rolloutResult: CodeRecord | undefined, { records, membership }: PlanContext): void {
@@ -63,7 +63,7 @@ export class RecordEndorser {
       // A node whose own certificate has expired would sign the same record again and again.
       const needsSigner = !records.isCertified(record) && records.isCertified({ ...record, writer: this.self });
       if (body === undefined && !needsSigner) continue;
-      if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, body);
+      if (substituteOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, body);
     }
   }
 
@@ -78,7 +78,7 @@ export class RecordEndorser {
     const release = record.body.trial?.release;
     if (release === undefined || size.trial !== undefined || failure !== undefined) return;
     if (record.author!.id !== this.self && ![code, ...code.releases].some(({ id }) => id === release)) return;
-    if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, size);
+    if (substituteOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, size);
   }
 }
 
@@ -98,7 +98,7 @@ export function replicaNodesOf(service: string, { records, membership }: PlanCon
  * while it is alive. Otherwise it is a live node that accepts the record and is a manager of all other nodes that
  * accept it. Nodes that have the service are preferred, since a new node may lack the record.
  */
-export function deputyOf(
+export function substituteOf(
   authors: readonly Author[],
   { reports }: Plan,
   membership: PlanContext["membership"],
@@ -111,7 +111,7 @@ export function deputyOf(
   const rankOf = ({ id }: MemberNode): number => Number(reports.get(id)?.status.isHeld !== true);
   const live = followers.filter((node) => node.isLive)
     .sort((one, other) => rankOf(one) - rankOf(other) || (one.id < other.id ? -1 : 1));
-  return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
+  return live.find((substitute) => followers.every((node) => obeys(node, substitute)))?.id;
 }
 
 /** Reports whether `other` equals `own` except for the result of its roll-out. */

@@ -4,7 +4,7 @@
  * *outdated*: no node starts it, and one node republishes it with the change.
  */
 import { type MemberNode, obeys } from "./fleet_membership.ts";
-import { deputyOf, replicaNodesOf } from "./record_endorser.ts";
+import { replicaNodesOf, substituteOf } from "./record_endorser.ts";
 import type { CodeRecord, SecretRecord, SecretValue, Signed, VersionId } from "./record_types.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
 
@@ -66,7 +66,7 @@ export function missedChanges(changes: readonly SecretChange[], listed: readonly
 /** Returns the id of the node that must republish a release with the secret changes that it lacks. */
 export function mergerOf(plan: Plan, [change]: readonly SecretChange[], context: PlanContext): string | undefined {
   const authors = authorsOf(context.records.table.get("code", plan.service)!, context.records);
-  return deputyOf(authors, plan, context.membership) ?? change?.writer;
+  return substituteOf(authors, plan, context.membership) ?? change?.writer;
 }
 
 /**
