@@ -4,7 +4,7 @@ import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 import type { WriterSettings } from "./settings_file.ts";
 
 const CLUSTER_BACKUP: ExtensionType = { name: "cluster-backup", version: 1, signers: "managers" };
-const BACKUP_DEPUTY: ExtensionType = { name: "backup-deputy", version: 1, signers: "managers" };
+const BACKUP_DEPUTY: ExtensionType = { name: "backup-deputy", since: "0.5.0", version: 1, signers: "managers" };
 /** The record only names the place in messages. So many characters of any kind fit into it. */
 const PLACE_LENGTH_MAX = 120;
 

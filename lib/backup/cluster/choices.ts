@@ -1,7 +1,7 @@
 /** The records of the user's answers about the things that the backup has only on request, such as a NAS. */
 import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 
-const BACKUP_CHOICE: ExtensionType = { name: "backup-choice", version: 1, signers: "managers" };
+const BACKUP_CHOICE: ExtensionType = { name: "backup-choice", since: "0.5.0", version: 1, signers: "managers" };
 const INCLUDED = 1;
 const EXCLUDED = 2;
 

@@ -16,11 +16,12 @@ const time = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as
 const common = { from: "agent", idempotent: true, timeoutMs: 10 * MINUTE } as const;
 
 /**
- * The methods of the cluster's backup. The writer calls `sealedForBackup` and `backupProgress`. With the others, the owner of a service's data
- * reaches its folder, and the writer answers only the nodes that have the service, and may read its secrets.
+ * The methods of the cluster's backup. Only the writer and its deputy may call `sealedForBackup` and `backupProgress`. With
+ * the methods that name a service, the owner of its data reaches its folder. The writer or the deputy answers those only
+ * for a node that has the service, and may read its secrets.
  */
 export const BACKUP_METHODS = {
-  /** Returns an envelope, also sealed for the backup's key; empty if this node cannot open it. Only the writer and its deputy may ask. */
+  /** Returns an envelope, also sealed for the backup's key; empty if this node cannot open it. */
   sealedForBackup: {
     from: "agent",
     idempotent: true,
@@ -29,6 +30,7 @@ export const BACKUP_METHODS = {
   },
   /** Streams a `FolderProgress` for each folder of this node. An empty text or the time 0 stands for none. */
   backupProgress: {
+    since: "0.5.0",
     from: "agent",
     params: [],
     result: {
@@ -42,19 +44,27 @@ export const BACKUP_METHODS = {
     },
     resultStream: true,
   },
-  /** Gives the deputy the writer's settings as JSON, and its time of completeness or 0. Since 0.5.0. */
+  /** Gives the deputy the writer's settings as JSON, and its time of completeness or 0. */
   briefBackupDeputy: {
+    since: "0.5.0",
     from: "agent",
     idempotent: true,
     params: [{ name: "settings", type: text }, { name: "wholeAtMs", type: time }],
     result: { kind: "undefined" },
   },
-  /** Returns the deputy's `ClusterBackupStatus.written` as JSON. Since 0.5.0. */
-  backupDeputyStatus: { from: "agent", idempotent: true, params: [], result: { kind: "string", maxLength: 4 * MIB } },
+  /** Returns the deputy's `ClusterBackupStatus.written` as JSON. */
+  backupDeputyStatus: {
+    since: "0.5.0",
+    from: "agent",
+    idempotent: true,
+    params: [],
+    result: { kind: "string", maxLength: 4 * MIB },
+  },
   /** Returns the key of the service's folder. */
   backupSecret: { from: "agent", idempotent: true, params: [...folder], result: path },
-  /** Returns the keys that the folder had before. Since 0.5.0. */
+  /** Returns the keys that the folder had before. */
   earlierBackupSecrets: {
+    since: "0.5.0",
     from: "agent",
     idempotent: true,
     params: [...folder],
