@@ -20,8 +20,9 @@
  * | `data/nucleus/nodes/ID/…`                   | the same for a snapshot of the events of another node          |
  *
  * **Each node's events are in it.** The writer's are an archive of its states. Each other node backs up a snapshot of its own
- * (`lib/agent/copies/events_backup.ts`), under a key of its own. A record says that it has events (`node_events.ts`), so that a
- * restore misses them if they are gone. A node without events withdraws the record, and may then be off at no cost.
+ * (`lib/agent/copies/events_backup.ts`), under a key of its own. Its record says whether it has events (`node_events.ts`).
+ * If it has, a restore reports their loss. If it has none, it may be off at no cost. Without the record, as from a node of
+ * the last release, the backup is incomplete (`writer/silent_members.ts`).
  *
  * **The user's key is on no node** (`place/keys.ts`). The writer has its public half, and a secret from which the keys of
  * the services follow. It authenticates each object with that secret, because anybody with the public half can seal.

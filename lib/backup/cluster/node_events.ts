@@ -1,10 +1,11 @@
-/** The record with which a node says that it stores events, and the name under which it backs them up. */
+/** The record with which a node says whether it stores events, and the name under which it backs them up. */
 import { tolerating } from "../../base/mod.ts";
 import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
+import { announcementOf } from "./announcement.ts";
 import type { NodeWithEvents } from "./place/mod.ts";
 
-const BACKUP_EVENTS: ExtensionType = { name: "backup-events", version: 1, signers: "members" };
+const BACKUP_EVENTS: ExtensionType = { name: "backup-events", since: "0.5.0", version: 1, signers: "members" };
 
 /** Stands for a service's name in the place, so that each node's events have a folder and a key of their own. */
 export function eventsBackupName(nodeId: string): string {
@@ -13,12 +14,19 @@ export function eventsBackupName(nodeId: string): string {
 
 /** Says whether the backup needs this node's events. Without room for the record, the backup stays incomplete. */
 export function announceEvents(fleet: Fleet, hasEvents: boolean): void {
-  const payload = hasEvents ? Uint8Array.of(1) : new Uint8Array();
+  const writer = announcementOf(fleet)?.node;
+  const isAsked = writer !== undefined && writer !== fleet.view?.self.id;
+  const payload = isAsked ? Uint8Array.of(Number(hasEvents)) : new Uint8Array();
   tolerating(["RESOURCE_EXHAUSTED"], () => fleet.view?.extensions.write(BACKUP_EVENTS, "", payload));
+}
+
+/** Whether the backup needs a node's events, by its id. A node that is missing here has not said so yet. */
+export function announcedEvents(fleet: Fleet): Map<string, boolean> {
+  return new Map(fleet.view?.extensions.read(BACKUP_EVENTS).map(({ writer, body }) => [writer, body.payload[0] === 1]));
 }
 
 /** The members whose events the backup needs, in a stable order. */
 export function nodesWithEvents(fleet: Fleet): NodeWithEvents[] {
-  const ids = fleet.view?.extensions.read(BACKUP_EVENTS).map(({ writer }) => writer) ?? [];
+  const ids = [...announcedEvents(fleet)].filter(([, hasEvents]) => hasEvents).map(([id]) => id);
   return ids.sort().flatMap((id) => fleet.view!.node(id) ?? []).map(({ id, name }) => ({ id, node: name }));
 }

@@ -19,6 +19,7 @@ import { choiceOf } from "../choices.ts";
 import { nodesWithEvents } from "../node_events.ts";
 import type { ClusterFacts, SavedService } from "../place/mod.ts";
 import { type Collector, hasPackage } from "./collector.ts";
+import { silentMembers } from "./silent_members.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
 import type { HomeFacts } from "./home_parts.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
@@ -85,7 +86,12 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     [...new Set(releases.map((release) => release.package))].filter(hasPackage).sort();
   const releases = current.map(({ service, package: sha256, settings }) => [service, sha256, settings]);
   const ofUser = current.filter(({ service }) => !ROLES.includes(service));
-  const awaited = ofUser.flatMap((release) => collector?.omissionsOf(release) ?? []);
+  const others = otherMembers(cluster, members);
+  const silent = silentMembers(fleet, others);
+  const awaited = [
+    ...ofUser.flatMap((release) => collector?.omissionsOf(release) ?? []),
+    ...silent.filter(({ isLasting }) => !isLasting).map(({ what }) => what),
+  ];
   const writers = Map.groupBy(
     ofUser.flatMap(({ service, package: sha256 }) =>
       factsOf(sha256)?.hostFolders.map((path) => ({ path, service })) ?? []
@@ -95,7 +101,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
   const undecided = [...writers].filter(([path]) => choiceOf(fleet, path) === undefined)
     .map(([path, all]) => ({ path, services: all.map(({ service }) => service) }));
   const elsewhere = (fleet.view?.deployedElsewhere() ?? []).filter(({ service }) => !ROLES.includes(service));
-  const excluded = [...new Set([...writers.keys(), ...elsewhere.map(({ service }) => service)])]
+  const excluded = [...new Set([...writers.keys(), ...elsewhere.map(({ service }) => service), ...others])]
     .filter((what) => choiceOf(fleet, what) === false).sort();
   const omissions = [
     ...ofUser.filter(({ package: sha256 }) => hasPackage(sha256) && factsOf(sha256) === undefined)
@@ -107,11 +113,12 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     ...elsewhere.filter(({ service }) => !excluded.includes(service)).map(({ service, node }) =>
       `${service}, which is ${node.name}'s own. Save that node in a file, and run cell backup --exclude ${service}`
     ).sort(),
+    ...silent.filter(({ isLasting }) => isLasting).map(({ what }) => what),
   ];
   const facts = {
     cluster: (await cluster.identity()).node.clusterId,
     node: cluster.name,
-    members: otherMembers(cluster, members),
+    members: others,
     services: [
       ...ofUser.map((release) => savedService(node, release)),
       ...removedServices(node, names),
