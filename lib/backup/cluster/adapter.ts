@@ -47,7 +47,11 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
         if (mayAsk) return artifacts.backupGrants.serve(id, node, publicKey);
         throw new CellError("PERMISSION_DENIED", "the node is not known to write the cluster's backup");
       },
-      async *backupProgress() {
+      async *backupProgress({ node }) {
+        const { node: writer, deputy } = announcementOf(options.fleet) ?? {};
+        if (writer !== node && deputy?.node !== node) {
+          throw new CellError("PERMISSION_DENIED", "it has not heard that this node writes the cluster's backup");
+        }
         for (const { service, hostPath = "", completeAt, problem } of await options.progress()) {
           yield { service, hostPath, completeAtMs: completeAt?.getTime() ?? 0, problem: problem?.toWellFormed() ?? "" };
         }

@@ -4,6 +4,7 @@ import { home, NUCLEUS, readJson, writeJson } from "../../../host/home/mod.ts";
 import type { FolderProgress } from "../../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
 import type { ClusterFacts, SavedService } from "../place/mod.ts";
+import { readProgress } from "./peer_progress.ts";
 import type { Survey } from "./survey.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
 
@@ -160,14 +161,7 @@ function expectedFolders(
   return [{ service, node: owner?.node.name ?? cluster.name, isAnywhere: true }, ...ofHosts];
 }
 
-function askNode({ cluster }: SurveyedNode, id: string): Promise<FolderProgress[]> {
-  return Promise.try(() => {
-    const told = cluster.networkFor("asking for the backup's progress").remoteNodes.agentOf(id).backupProgress();
-    return Array.fromAsync(told, ({ service, hostPath, completeAtMs, problem }) => ({
-      service,
-      ...hostPath !== "" && { hostPath },
-      completeAt: completeAtMs === 0 ? null : new Date(completeAtMs),
-      problem: problem || null,
-    }));
-  });
+async function askNode({ cluster }: SurveyedNode, id: string): Promise<FolderProgress[]> {
+  const agent = cluster.networkFor("asking for the backup's progress").remoteNodes.agentOf(id);
+  return await readProgress(agent.backupProgress(AbortSignal.timeout(2 * ANSWER_MS_MAX)));
 }
