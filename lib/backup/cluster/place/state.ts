@@ -16,7 +16,7 @@ export interface SavedService {
   readonly name: string;
   /** The backup that has its data: this one, its own `backup`, or none for a service without data. */
   readonly backup: "cluster" | "own" | "none";
-  /** Whether the writer had a copy of its data. */
+  /** Whether the writer had a copy of its data. Only the restore of 0.4.0 reads it. */
   readonly hasCopy: boolean;
   /** The names of the nodes with a folder of it, if it has no `[cell.data]`. */
   readonly nodes?: readonly string[];
@@ -46,11 +46,13 @@ export interface ClusterFacts {
   readonly services: readonly SavedService[];
   /** The nodes whose events have a folder in the place. Absent before 0.5.0. */
   readonly events?: readonly NodeWithEvents[];
+  /** The ids of all members. Pruning deletes the events of a node that no state lists any more. Absent before 0.5.0. */
+  readonly nodeIds?: readonly string[];
   /** The host names of its sites. */
   readonly hosts: readonly string[];
   /** See `ClusterBackupStatus.uncovered`. */
   readonly uncovered: readonly string[];
-  /** A hash of eight digits that changes with each release. */
+  /** A hash of eight digits that changes with each release, and with `nodeIds`. */
   readonly releases: string;
   /** See `FleetView.codeClocks`. Absent before 0.5.0. */
   readonly clocks?: Readonly<Record<string, number>>;

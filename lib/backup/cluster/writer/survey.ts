@@ -115,6 +115,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     ).sort(),
     ...silent.filter(({ isLasting }) => isLasting).map(({ what }) => what),
   ];
+  const nodeIds = fleet.nodes().map(({ id }) => id).sort();
   const facts = {
     cluster: (await cluster.identity()).node.clusterId,
     node: cluster.name,
@@ -124,9 +125,10 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
       ...removedServices(node, names),
     ],
     events: nodesWithEvents(fleet),
+    nodeIds,
     hosts: [...new Set(current.flatMap((release) => factsOf(release.package)?.hosts ?? []))].sort(),
     uncovered: [...collector?.store.omissions() ?? [], ...awaited, ...omissions],
-    releases: Bun.SHA256.hash(JSON.stringify(releases), "hex").slice(0, 8),
+    releases: Bun.SHA256.hash(JSON.stringify([releases, nodeIds]), "hex").slice(0, 8),
     clocks,
   };
   return {

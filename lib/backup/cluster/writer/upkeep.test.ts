@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DAY } from "../../../base/mod.ts";
 import { BackupKey, Repository } from "../../../data/backup/mod.ts";
+import { eventsBackupName } from "../node_events.ts";
 import { ClusterKey, dataFolder, Place, secretOfFolder, type State, STATE_FORMAT, stateName } from "../place/mod.ts";
 import { lostPieces, prune } from "./upkeep.ts";
 
@@ -18,10 +19,11 @@ async function newPlace(): Promise<Place & Disposable> {
 }
 
 /** Stores a state in which each service has one piece and one object of data. */
-async function addState(place: Place, day: number, services: string[]): Promise<State> {
+async function addState(place: Place, day: number, services: string[], nodeIds: string[] = []): Promise<State> {
   const releases = String(day).padStart(8, "0");
   const state: State = {
     ...{ format: STATE_FORMAT, cluster: "", node: "vps", members: [], hosts: [], uncovered: [], releases },
+    nodeIds,
     services: services.map((name) => ({ name, backup: "cluster", hasCopy: true })),
     parts: services.map((name) => ({ name, digest: name, pieces: [`pieces/${name}`] })),
   };
@@ -53,6 +55,18 @@ test("pruning deletes the pieces and the data that only expired states need", as
   expect((await place.pieces()).sort()).toEqual(["pieces/recent", "pieces/stays"]);
   const hasData = (name: string): Promise<boolean> => place.storageOf(dataFolder(name)).has(CHUNK);
   expect(await Promise.all(["gone", "recent", "stays"].map(hasData))).toEqual([false, true, true]);
+});
+
+test("pruning deletes the events of a node that only expired states list", async () => {
+  using place = await newPlace();
+  const ids = ["gone", "recent", "stays"];
+  const eventsOf = (id: string) => place.storageOf(dataFolder(eventsBackupName(id)));
+  for (const id of ids) await eventsOf(id).put(CHUNK, new Uint8Array(1));
+  await addState(place, 1, [], ids);
+  await addState(place, 2, [], ["recent", "stays"]);
+  await addState(place, 40, [], ["stays"]);
+  await pruneOnDay40(place);
+  expect(await Promise.all(ids.map((id) => eventsOf(id).has(CHUNK)))).toEqual([false, true, true]);
 });
 
 test("a verification finds missing and damaged pieces", async () => {

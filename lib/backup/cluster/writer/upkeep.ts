@@ -1,4 +1,5 @@
 import { type Ages, ignoreDamage } from "../../../data/backup/mod.ts";
+import { eventsBackupName } from "../node_events.ts";
 import { expiredStates, type ListedState, type Place, type State } from "../place/mod.ts";
 
 /**
@@ -17,17 +18,17 @@ export async function lostPieces(place: Place, { parts }: State, suspects: reado
 }
 
 /**
- * Deletes the expired states, the pieces that no other state needs, and the data of services that only expired states
- * name. No upload may run meanwhile.
+ * Deletes the expired states, the pieces that no other state needs, and the data of the services and nodes that only
+ * expired states name. No upload may run meanwhile.
  */
 export async function prune(place: Place, ages: Ages): Promise<void> {
   const all = await place.states();
   const expired = expiredStates(all, ages);
   const kept = await readAll(place, all.filter((state) => !expired.includes(state)));
-  // States with the same releases name the same services, so only the first of them is downloaded.
+  // States with the same releases name the same services and nodes, so only the first of them is downloaded.
   const firsts = expired.filter((state) => state.releases !== all[all.indexOf(state) - 1]?.releases);
-  const gone = servicesOf(await readAll(place, firsts)).difference(servicesOf(kept));
-  for (const service of gone) await place.removeData(service);
+  const gone = foldersOf(await readAll(place, firsts)).difference(foldersOf(kept));
+  for (const folder of gone) await place.removeData(folder);
   for (const { name } of expired) await place.cluster.storage.remove(name);
   const needed = new Set(kept.flatMap(({ parts }) => parts.flatMap(({ pieces }) => pieces)));
   for (const piece of await place.pieces()) if (!needed.has(piece)) await place.cluster.storage.remove(piece);
@@ -40,6 +41,11 @@ async function readAll(place: Place, listed: readonly ListedState[]): Promise<St
   return states.filter((state) => state !== undefined);
 }
 
-function servicesOf(states: readonly State[]): Set<string> {
-  return new Set(states.flatMap(({ services }) => services.map(({ name }) => name)));
+/** The names of the folders below `data/`. */
+function foldersOf(states: readonly State[]): Set<string> {
+  return new Set(
+    states.flatMap((
+      { services, nodeIds = [] },
+    ) => [...services.map(({ name }) => name), ...nodeIds.map(eventsBackupName)]),
+  );
 }
