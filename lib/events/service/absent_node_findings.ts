@@ -2,13 +2,24 @@ import { counted, DAY, nameList } from "../../base/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { handlerParts, LOCAL } from "../core/mod.ts";
 import type { StreamCounts } from "../storage/mod.ts";
+import type { EventHub } from "./event_hub.ts";
 import type { HubParts } from "./hub_parts.ts";
 
 /** A shorter wait is normal for a laptop, or for a link that is up once a day. */
 const WAIT_MS_MAX = 1 * DAY;
 
+/** Returns the findings about the events that wait for absent nodes, or that removed nodes have left behind. */
+export function absentNodeFindings(hub: EventHub, streams: readonly StreamCounts[], nowMs: number): KnownFinding[] {
+  // The backup's new states no longer name a removed node, so only the download has these events.
+  const blocked = Array.from(
+    hub.blockedAdoptions,
+    ([subject, text]): KnownFinding => ({ code: "backup-incomplete", subject, text }),
+  );
+  return [...longWaits(hub, streams, nowMs), ...blocked];
+}
+
 /** Returns a finding for each handler whose events have waited more than a day for nodes that are away. */
-export function absentNodeFindings(
+function longWaits(
   { core, syncer: { link, registry } }: Pick<HubParts, "core" | "syncer">,
   streams: readonly StreamCounts[],
   nowMs: number,

@@ -45,6 +45,8 @@ export class EventHub implements HubParts {
   readonly bundled: BundledEvents;
   readonly reporter = new BacklogReporter(this);
   readonly handOver: EventHandOver;
+  /** Why the restored events of a removed node cannot be adopted, by its id. */
+  readonly blockedAdoptions = new Map<string, string>();
   #core!: EventCore;
   readonly #handlers: HandlerConnectionPool;
   readonly #offered = new Set<LocalParty>();

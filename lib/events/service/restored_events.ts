@@ -2,7 +2,7 @@
  * Settles the events of other nodes that a restore has downloaded. They become this node's when their node is removed from
  * the cluster. If that node answers instead, it still has them, and the download is deleted.
  */
-import { rmSync } from "node:fs";
+import { lstatSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, holdsWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { namesIfReadable, syncPath } from "../../host/sys/mod.ts";
@@ -34,16 +34,18 @@ async function settle(hub: EventHub, node: string, options: RestoredEventsOption
   const { folder, signal, isRemoved, log } = options;
   const isDecided = async (): Promise<boolean> => isRemoved(node) || await answers(hub, node);
   if (!await holdsWithin(Infinity, isDecided, { intervalMs: SECOND, signal })) return;
-  let logged = "";
+  const path = join(folder, node);
   const finish = async (): Promise<boolean> => {
     try {
-      if (isRemoved(node)) await adoptAll(new EventAdopter(hub), join(folder, node, "events.db"));
-      rmSync(join(folder, node), { recursive: true });
+      if (isRemoved(node)) await adoptAll(new EventAdopter(hub), join(path, "events.db"));
+      rmSync(path, { recursive: true, force: true });
       syncPath(folder);
+      hub.blockedAdoptions.delete(node);
       return true;
     } catch (error) {
-      const { message } = toCellError(error);
-      if (message !== logged) log(`warn: the restored events in ${join(folder, node)} wait: ${logged = message}`);
+      const problem = `the restored events in ${path} wait: ${toCellError(error).message}`;
+      if (problem !== hub.blockedAdoptions.get(node)) log(`warn: ${problem}`);
+      hub.blockedAdoptions.set(node, problem);
       return false;
     }
   };
@@ -58,6 +60,10 @@ async function answers({ syncer: { link } }: EventHub, node: string): Promise<bo
 
 /** Deletes each page from the download once it is stored, so that a crash repeats one page at most. */
 async function adoptAll(adopter: EventAdopter, path: string): Promise<void> {
+  // The other node has written the download. Through a link, the adoption would empty a database of this node.
+  if (lstatSync(path, { throwIfNoEntry: false })?.isFile() === false) {
+    throw new CellError("DATA_LOSS", "their database is no regular file");
+  }
   const source = new EventStore(path, () => {}, () => {});
   try {
     const waiting = await source.load();
