@@ -202,7 +202,7 @@ export class Place {
 
   /** Throws DATA_LOSS, and FAILED_PRECONDITION for a later format. */
   async readState({ name }: ListedState): Promise<State> {
-    // The object is authenticated, so only a writer has made it.
+    // The object is authenticated, so only a writer or its deputy has made it.
     const state: State = JSON.parse(new TextDecoder().decode(await this.cluster.read(name)));
     if (state.format === STATE_FORMAT) return state;
     const message = `the backup has format ${state.format}, and this cell reads ${STATE_FORMAT}. Use a newer one`;

@@ -6,7 +6,7 @@ import { SealKey, takeBackupGrants } from "../../../fleet/artifacts/mod.ts";
 import { home, storeSnapshotFile } from "../../../host/home/mod.ts";
 import { syncPath } from "../../../host/sys/mod.ts";
 import { STORE } from "../../../store/client/mod.ts";
-import { checkBackup, RESTORED_SNAPSHOT, unpackBackup } from "../../home/mod.ts";
+import { checkBackup, RESTORED_SNAPSHOT } from "../../home/mod.ts";
 import {
   ClusterKey,
   deputyStateFor,
@@ -20,6 +20,8 @@ import {
 import type { PlannedService, RestorePlan } from "../restore_plan.ts";
 import { addDeputyFiles, addedParts } from "./deputy_files.ts";
 import { assertKeyFits } from "./fitting_key.ts";
+import { unpackPart, withPlainNames } from "./forged_states.ts";
+import { HostFolders } from "./host_folders.ts";
 import { StoredEvents } from "./stored_events.ts";
 import { StoredService } from "./stored_service.ts";
 
@@ -57,7 +59,7 @@ export class BackupReader {
     if (listed === undefined) {
       throw new CellError("NOT_FOUND", `the backup reaches back only to ${new Date(states[0]!.timeMs).toISOString()}`);
     }
-    const state = await place.readState(listed).catch((error: unknown) => {
+    const state = await place.readState(listed).then(withPlainNames).catch((error: unknown) => {
       throw withEarlierTime(error, listed);
     });
     const reader = await new BackupReader(place, key, { listed, state, atMs: atMs ?? Infinity }, folder).#withDeputy();
@@ -76,7 +78,7 @@ export class BackupReader {
     if (found === undefined) return this;
     try {
       const writer = { ...state, timeMs: listed.timeMs };
-      const deputy = { ...await source.readState(found), timeMs: found.timeMs };
+      const deputy = { ...withPlainNames(await source.readState(found)), timeMs: found.timeMs };
       const archives = new Map<string, string>();
       for (const part of addedParts(writer, deputy)) archives.set(part.name, await this.#download(part, source));
       const merged = { ...state, ...mergedFacts(writer, deputy), parts: state.parts };
@@ -96,7 +98,7 @@ export class BackupReader {
       const archive = await this.#download(part, this.place).catch((error: unknown) => {
         throw withEarlierTime(error, this.chosen.listed);
       });
-      await unpackBackup(archive, stage);
+      await unpackPart(archive, stage);
     }
     takeBackupGrants(join(stage, "sealed"), this.key.sealKey, SealKey.load(join(stage, "keys")));
     if (this.ofDeputy !== undefined) await addDeputyFiles(this.ofDeputy.archives, stage, this.key.sealKey);
@@ -108,8 +110,10 @@ export class BackupReader {
   services(stage: string, isDrill: boolean): StoredService[] {
     const { state: { node, services }, atMs } = this.chosen;
     const context = { place: this.place, node, atMs, stage, downloads: this.folder, isDrill };
+    const paths = services.flatMap(({ hostFolders = [] }) => hostFolders.map(({ path }) => path));
+    const hosts = new HostFolders(paths, isDrill ? stage : undefined);
     return services.filter(({ isRemoved }) => !(isRemoved && isDrill)).map((saved) =>
-      new StoredService(saved, context)
+      new StoredService(saved, context, hosts)
     );
   }
 

@@ -4,8 +4,8 @@ import { basename, join } from "node:path";
 import { importSettings, SealKey } from "../../../fleet/artifacts/mod.ts";
 import { mergeRecordFiles } from "../../../fleet/mod.ts";
 import { recordsFile, storeSnapshotFile } from "../../../host/home/mod.ts";
-import { unpackBackup } from "../../home/mod.ts";
 import { type DatedState, hasLaterStore, type SavedPart, type State } from "../place/mod.ts";
+import { unpackPart } from "./forged_states.ts";
 
 /** The parts that both nodes have, each with a content of its own. */
 const MERGED_PARTS: readonly string[] = ["records", "store"];
@@ -25,7 +25,7 @@ export async function addDeputyFiles(
 ): Promise<void> {
   const folder = join(stage, "deputy");
   mkdirSync(folder, 0o700);
-  for (const [name, archive] of archives) await unpackBackup(archive, MERGED_PARTS.includes(name) ? folder : stage);
+  for (const [name, archive] of archives) await unpackPart(archive, MERGED_PARTS.includes(name) ? folder : stage);
   const both = (path: string): { from: string; to: string } => ({ from: join(folder, path), to: join(stage, path) });
   const [records, snapshot] = [both(basename(recordsFile())), both(basename(storeSnapshotFile()))];
   mergeRecordFiles(records.from, records.to);

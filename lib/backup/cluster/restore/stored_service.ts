@@ -1,21 +1,14 @@
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, errorCode, toCellError } from "../../../base/mod.ts";
+import { CellError } from "../../../base/mod.ts";
 import { Repository } from "../../../data/backup/mod.ts";
-import { moveEntry, namesIn, removeTree } from "../../../data/changes/mod.ts";
+import { removeTree } from "../../../data/changes/mod.ts";
 import { openSettingsIn, SealKey } from "../../../fleet/artifacts/mod.ts";
 import { UNRESTORED_FILE } from "../../../host/home/mod.ts";
-import { namesIfReadable, syncPath } from "../../../host/sys/mod.ts";
+import { syncPath } from "../../../host/sys/mod.ts";
 import { dataSettings, verifiedPackage } from "../../../package/mod.ts";
 import { stateIn } from "../../home/mod.ts";
-import {
-  dataFolder,
-  hostFolderIn,
-  hostFolderName,
-  type Place,
-  type SavedService,
-  storedFolderIn,
-} from "../place/mod.ts";
+import { dataFolder, hostFolderIn, type Place, type SavedService, storedFolderIn } from "../place/mod.ts";
 import {
   isMissing,
   lacksData,
@@ -23,10 +16,9 @@ import {
   type PlannedHostFolder,
   type PlannedService,
 } from "../restore_plan.ts";
+import type { HostFolders } from "./host_folders.ts";
 import { StoredFolder } from "./stored_folder.ts";
 
-/** The folder within a host folder that takes its download, so that the files need not change their disk. */
-const INCOMING = ".restoring.here";
 const UNRESTORED_TEXT = "A restore could not bring this service's data back, so it does not start. See cell status.\n";
 
 /** What the services of one restore share. */
@@ -42,18 +34,17 @@ export interface RestoreContext {
   readonly isDrill: boolean;
 }
 
-/** Returns the folder that stands in for a host folder in a drill's home. */
-export function drillFolderOf(home: string, path: string): string {
-  return join(home, "data/.hosts", hostFolderName(path));
-}
-
 /** The folders of one service in the backup. The restored node gets its own, or else those of the first node. */
 export class StoredService {
   readonly #data: StoredFolder | undefined;
   readonly #others: ReadonlyMap<string, StoredFolder>;
   readonly #hosts: ReadonlyMap<string, StoredFolder>;
 
-  constructor(private readonly saved: SavedService, private readonly context: RestoreContext) {
+  constructor(
+    private readonly saved: SavedService,
+    private readonly context: RestoreContext,
+    private readonly hostTargets: HostFolders,
+  ) {
     const { name, backup, nodes = [], hostFolders = [] } = saved;
     const { place, stage, atMs } = context;
     const source = `${place.access.place}/${dataFolder(name)}`;
@@ -90,7 +81,7 @@ export class StoredService {
     return this.#plan({
       data: (folder) => folder.download(this.#dataDownload),
       other: (folder) => this.context.isDrill ? folder.download() : folder.describe(),
-      host: (folder, path) => this.#downloadHostFolder(folder, path),
+      host: (folder, path) => this.hostTargets.download(folder, path),
     });
   }
 
@@ -109,45 +100,18 @@ export class StoredService {
   async moveIntoPlace(planned: PlannedService): Promise<void> {
     const folder = join(this.context.stage, "data", planned.name);
     if (planned.dataAtMs !== null) renameSync(this.#dataDownload, folder);
-    for (const { path, dataAtMs, isPresent } of planned.hostFolders ?? []) {
-      const target = this.#hostTarget(path);
-      const download = join(target, INCOMING, "files");
-      // Two services may share the folder.
-      if (dataAtMs === null || isPresent || !existsSync(download)) continue;
-      for (const name of namesIn(download)) moveEntry(`${download}/${name}`, `${target}/${name}`);
-      await removeTree(join(target, INCOMING));
-      syncPath(target);
-    }
+    for (const host of planned.hostFolders ?? []) await this.hostTargets.moveIntoPlace(host);
     // A service with `[cell.data]` waits for a takeover by itself.
     if (!lacksData(planned) || (planned.hasData && isMissing(planned))) return;
     mkdirSync(folder, { recursive: true, mode: 0o700 });
+    // The service may have left a link of that name, through which the text would overwrite another file.
+    await removeTree(join(folder, UNRESTORED_FILE));
     writeFileSync(join(folder, UNRESTORED_FILE), UNRESTORED_TEXT, { flush: true });
     syncPath(folder);
   }
 
   get #dataDownload(): string {
     return join(this.context.downloads, `data-${this.saved.name}`);
-  }
-
-  #hostTarget(path: string): string {
-    return this.context.isDrill ? drillFolderOf(this.context.stage, path) : path;
-  }
-
-  async #downloadHostFolder(folder: StoredFolder, path: string): Promise<PlannedFolder> {
-    const incoming = join(this.#hostTarget(path), INCOMING);
-    try {
-      mkdirSync(incoming, { recursive: true });
-    } catch (error) {
-      if (errorCode(error) === undefined) throw error;
-      return {
-        ...await folder.describe(),
-        dataAtMs: null,
-        warning: `it cannot be written: ${toCellError(error).message}`,
-      };
-    }
-    const found = await folder.download(join(incoming, "files"));
-    if (found.dataAtMs === null) rmSync(incoming, { recursive: true });
-    return found;
   }
 
   async #plan(
@@ -159,7 +123,7 @@ export class StoredService {
     const data = this.#data ? await read.data(this.#data) : { source: "", dataAtMs: null, warning: null };
     const hostFolders: PlannedHostFolder[] = [];
     for (const [path, folder] of this.#hosts) {
-      const isPresent = namesIfReadable(this.#hostTarget(path)).some((one) => ![INCOMING, "lost+found"].includes(one));
+      const isPresent = this.hostTargets.hasFiles(path);
       hostFolders.push(
         isPresent ? { ...await folder.describe(), path, isPresent } : { ...await read.host(folder, path), path },
       );
