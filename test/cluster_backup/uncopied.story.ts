@@ -6,6 +6,7 @@ import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { busyboxImage } from "../images/kit/mod.ts";
 import { filesIn, KEY, NOTES, restore, untilBackedUp } from "./fixtures.ts";
 
 let cluster: TestCluster;
@@ -68,6 +69,20 @@ describe.skipIf(process.platform !== "linux")("the backup of folders without cop
     expect(await backupText()).toContain("you have excluded");
     await ann.ok(["backup", "--include", photos]);
     await untilBackedUp(ann, []);
+  });
+
+  test.skipIf(lacksTools("bwrap", "busybox"))("it is not complete while an image has data in no volume", async () => {
+    const command = '["sh", "-c", "mkdir -p /srv/notes; echo x >/srv/notes/notes.db; exec sleep 1000000"]';
+    ann.write(
+      "box/cell.toml",
+      `[cell]\nimage = "oci:${busyboxImage(join(ann.folder, "image"))}"\ncommand = ${command}`,
+    );
+    await ann.ok(["deploy", "box", "--observe", "0"]);
+    await until(async () => (await backupText()).includes("it lacks /srv/notes of box on ann"), "the omission");
+    expect(await backupText()).not.toContain("is complete");
+    await ann.ok(["backup", "--exclude", "/srv/notes"]);
+    expect(await backupText()).toContain("is complete");
+    await ann.ok(["rm", "box", "--yes"]);
   });
 
   test("the time up to which it is complete stays visible while the place is away, also after a restart", async () => {

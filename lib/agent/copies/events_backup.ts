@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, renameSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { announceEvents } from "../../backup/cluster/mod.ts";
 import { uncopiedAuthor } from "../../backup/cluster/place/mod.ts";
@@ -48,8 +48,11 @@ export class EventsBackup {
 
   /** Begins a snapshot if the events have changed. Returns the progress, unless the backup needs nothing of this node. */
   review(): FolderProgress[] {
+    const { fleet, places } = this.options;
     const isNeeded = this.#isWanted && this.#follow();
-    if (!this.#isEnding) announceEvents(this.options.fleet(), isNeeded);
+    const isWriterWithEvents = places().isWriter && existsSync(join(eventsFolder(), DATABASE));
+    if (!this.#isEnding) announceEvents(fleet(), isNeeded || isWriterWithEvents);
+    if (!this.#isEnding && this.#open !== undefined && !places().isOn) this.#discard();
     if (!isNeeded) return [];
     const { completeAt = null, problem = null } = this.#open?.backup.status ?? {};
     const atMs = completeAt && this.#storedAtMs && Math.min(completeAt.getTime(), this.#storedAtMs);
@@ -80,6 +83,12 @@ export class EventsBackup {
     this.#isEnding = true;
     this.#open?.close();
     this.#open = undefined;
+  }
+
+  #discard(): void {
+    this.#open?.close();
+    this.#open = this.#snapshot = this.#storedAtMs = undefined;
+    rmSync(this.#folder, { recursive: true, force: true });
   }
 
   get #isWanted(): boolean {

@@ -20,7 +20,7 @@ import { Supervisor } from "../supervisor/mod.ts";
 import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { isResumed } from "./binary_upgrade.ts";
-import { VerificationService } from "../health/mod.ts";
+import { UnsavedDataFindings, VerificationService } from "../health/mod.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
@@ -89,6 +89,7 @@ export class AgentParts {
       restoredDataAt,
     });
     this.#restored = new RestoredNode({ local, kept: this.kept, log });
+    const unsaved = new UnsavedDataFindings(local.supervisor);
     this.backup = new ClusterBackupAdapter({
       store,
       cluster,
@@ -98,7 +99,10 @@ export class AgentParts {
       readersOf: (service) => this.kept.artifacts.readersOf(service),
       hasData: (service) => this.kept.hasData(service),
       hasCopy: (service) => leases.node?.copies.get(service)?.disk.state !== undefined,
-      progress: async () => (await leases.load()).backupProgress(),
+      progress: async () => [
+        ...(await leases.load()).backupProgress(),
+        ...(await unsaved.foldersOutsideVolumes()).filter(({ hostPath }) => !this.backup.places.excludes(hostPath!)),
+      ],
       downloadImage: (image, platforms) => images.download(image, platforms),
       command: options.backupCommand ?? [],
       log,

@@ -16,3 +16,4 @@ export { VerificationService } from "./verification_service.ts";
 export { machineUsage } from "./machine_usage.ts";
 export { type AgentSource, NodeFindings } from "./node_findings.ts";
 export { assertNetworkStarts } from "./setting_findings.ts";
+export { UnsavedDataFindings } from "./unsaved_data_findings.ts";

@@ -1,8 +1,9 @@
 import { readdirSync } from "node:fs";
-import { orElse, shellText, toCellError } from "../../base/mod.ts";
+import { answerWithin, orElse, SECOND, shellText, toCellError } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
 import { resolveInRoot } from "../../image/store/mod.ts";
 import { imageOfPackage } from "../../package/mod.ts";
+import type { FolderProgress } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { unpackedImageOf } from "../process/mod.ts";
 import type { StoredRelease } from "../../state/mod.ts";
@@ -33,6 +34,14 @@ export class UnsavedDataFindings {
     );
     const findings = (await Promise.all(searches)).flat();
     return [...Map.groupBy(findings, ({ service, subject }) => `${service} ${subject}`).values()].map(([one]) => one!);
+  }
+
+  /** The folders of all services, as the cluster's backup asks for them. A long search tells only the next caller. */
+  async foldersOutsideVolumes(): Promise<FolderProgress[]> {
+    const services = this.supervisor.deployed.all().map(({ name }) => name);
+    return (await answerWithin(this.of(services), SECOND) ?? []).map(({ service, subject }) => (
+      { service: service!, hostPath: subject!, completeAt: null, problem: null, isOutsideVolumes: true }
+    ));
   }
 
   async #ofRelease(service: string, release: StoredRelease, isFresh: boolean): Promise<KnownFinding[]> {

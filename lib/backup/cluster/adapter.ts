@@ -52,8 +52,11 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
         if (writer !== node && deputy?.node !== node) {
           throw new CellError("PERMISSION_DENIED", "it has not heard that this node writes the cluster's backup");
         }
-        for (const { service, hostPath = "", completeAt, problem } of await options.progress()) {
-          yield { service, hostPath, completeAtMs: completeAt?.getTime() ?? 0, problem: problem?.toWellFormed() ?? "" };
+        for (
+          const { service, hostPath = "", completeAt, problem, isOutsideVolumes = false } of await options.progress()
+        ) {
+          const completeAtMs = completeAt?.getTime() ?? 0;
+          yield { service, hostPath, completeAtMs, problem: problem?.toWellFormed() ?? "", isOutsideVolumes };
         }
       },
       briefBackupDeputy: async ({ node }, settings, wholeAtMs) => {

@@ -31,6 +31,11 @@ export class ClusterPlaces {
     return this.#announced !== undefined;
   }
 
+  /** Whether this node is the backup's writer. */
+  get isWriter(): boolean {
+    return this.isOn && this.#announced!.node === this.options.fleet.view?.self.id;
+  }
+
   /** Whether the user wants a host folder in the backup. */
   includes(path: string): boolean {
     return choiceOf(this.options.fleet, path) === true;

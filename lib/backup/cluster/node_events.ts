@@ -14,9 +14,7 @@ export function eventsBackupName(nodeId: string): string {
 
 /** Says whether the backup needs this node's events. Without room for the record, the backup stays incomplete. */
 export function announceEvents(fleet: Fleet, hasEvents: boolean): void {
-  const writer = announcementOf(fleet)?.node;
-  const isAsked = writer !== undefined && writer !== fleet.view?.self.id;
-  const payload = isAsked ? Uint8Array.of(Number(hasEvents)) : new Uint8Array();
+  const payload = announcementOf(fleet) === undefined ? new Uint8Array() : Uint8Array.of(Number(hasEvents));
   tolerating(["RESOURCE_EXHAUSTED"], () => fleet.view?.extensions.write(BACKUP_EVENTS, "", payload));
 }
 
@@ -25,8 +23,16 @@ export function announcedEvents(fleet: Fleet): Map<string, boolean> {
   return new Map(fleet.view?.extensions.read(BACKUP_EVENTS).map(({ writer, body }) => [writer, body.payload[0] === 1]));
 }
 
-/** The members whose events the backup needs, in a stable order. */
+/** The name of the writer, if it is another node and has events. They are part of its own states. */
+export function otherWriterWithEvents(fleet: Fleet): string[] {
+  const id = announcementOf(fleet)?.node;
+  if (id === undefined || id === fleet.view?.self.id || !announcedEvents(fleet).get(id)) return [];
+  return [fleet.view!.node(id)?.name ?? id];
+}
+
+/** The members whose events have a folder of their own, in a stable order. */
 export function nodesWithEvents(fleet: Fleet): NodeWithEvents[] {
-  const ids = [...announcedEvents(fleet)].filter(([, hasEvents]) => hasEvents).map(([id]) => id);
+  const writer = announcementOf(fleet)?.node;
+  const ids = [...announcedEvents(fleet)].filter(([id, hasEvents]) => hasEvents && id !== writer).map(([id]) => id);
   return ids.sort().flatMap((id) => fleet.view!.node(id) ?? []).map(({ id, name }) => ({ id, node: name }));
 }

@@ -40,6 +40,7 @@ export const BACKUP_METHODS = {
         hostPath: { type: text },
         completeAtMs: { type: time },
         problem: { type: text },
+        isOutsideVolumes: { type: { kind: "boolean" } },
       },
     },
     resultStream: true,

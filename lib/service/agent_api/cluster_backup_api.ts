@@ -28,6 +28,8 @@ export interface FolderProgress {
   completeAt: Date | null;
   /** A phrase that follows "its backup". */
   problem: string | null;
+  /** Set for an image's folder outside of its volumes, which no backup can hold. `hostPath` is its path in the image. */
+  isOutsideVolumes?: boolean;
 }
 
 /** The node that goes on with the backup while its writer is away. */

@@ -3,6 +3,7 @@ import { answerWithin, MINUTE, NOT_REACHABLE, SECOND, succeeds, toCellError } fr
 import { home, NUCLEUS, readJson, writeJson } from "../../../host/home/mod.ts";
 import type { FolderProgress } from "../../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../../service/findings/mod.ts";
+import { otherWriterWithEvents } from "../node_events.ts";
 import type { ClusterFacts, SavedService } from "../place/mod.ts";
 import { readProgress } from "./peer_progress.ts";
 import type { Survey } from "./survey.ts";
@@ -30,6 +31,8 @@ export interface HomeProgress {
 
 /** Finds the time up to which the backup has everything, and keeps it while a node or the place is away. */
 export class Completeness {
+  /** The data that images have outside of their volumes, by the last review. Their own nodes have the findings. */
+  outsideVolumes: readonly string[] = [];
   #wholeAtMs: number | undefined;
   #storedMs: number | undefined;
   #reviewedAtMs = -Infinity;
@@ -73,7 +76,10 @@ export class Completeness {
   /** Asks the nodes with data. Never throws. */
   async review({ facts }: Survey, own: () => HomeProgress): Promise<{ completeAt: Date | null; data: NodeProgress[] }> {
     this.#reviewedAtMs = performance.now();
-    const told = await progressOf(this.node, facts);
+    const all = await progressOf(this.node, facts);
+    const told = all.filter(({ isOutsideVolumes }) => !isOutsideVolumes);
+    this.outsideVolumes = all.filter(({ isOutsideVolumes }) => isOutsideVolumes)
+      .map(({ service, hostPath, node }) => `${hostPath} of ${service} on ${node}, which is in no volume`).sort();
     const { completeAtMs, hasLostState } = own();
     // A restore finds a node's events only through a stored state that names the node.
     const isNamed = (node: string): boolean => (completeAtMs ?? 0) > (this.#namedSinceMs.get(node) ?? Infinity);
@@ -130,6 +136,8 @@ async function progressOf(node: SurveyedNode, { services, events = [] }: Cluster
   const expected: ReturnType<typeof expectedFolders> = [
     ...covered.flatMap((service) => expectedFolders(node, service)),
     ...events.map(({ node }) => ({ service: NUCLEUS, node })),
+    // A deputy has only the events that the writer had stored before it went away.
+    ...otherWriterWithEvents(fleet).map((node) => ({ service: NUCLEUS, node })),
   ];
   const untold = expected.filter((one) =>
     !told.some(({ service, hostPath, node }) =>

@@ -3,7 +3,8 @@ import { KIB } from "../../../base/mod.ts";
 import { readProgress } from "./peer_progress.ts";
 
 async function* answer(count: number, { completeAtMs = 0, problem = "" }) {
-  for (let index = 0; index < count; index++) yield { service: "web", hostPath: "", completeAtMs, problem };
+  const folder = { service: "web", hostPath: "", completeAtMs, problem, isOutsideVolumes: false };
+  for (let index = 0; index < count; index++) yield folder;
 }
 
 test("no folder is complete up to a time in the future", async () => {

@@ -9,14 +9,15 @@ const ANSWER_MAX = { folders: 10_000, characters: 4 * MIB };
 export async function readProgress(told: ReturnType<PeerApi["backupProgress"]>): Promise<FolderProgress[]> {
   const folders: FolderProgress[] = [];
   let characters = 0;
-  for await (const { service, hostPath, completeAtMs, problem } of told) {
+  for await (const { service, hostPath, completeAtMs, problem, isOutsideVolumes } of told) {
     characters += hostPath.length + problem.length;
     if (folders.length === ANSWER_MAX.folders || characters > ANSWER_MAX.characters) {
       throw new CellError("RESOURCE_EXHAUSTED", "its answer is too long");
     }
     // The node's clock may be ahead, even beyond the last valid date.
     const completeAt = completeAtMs === 0 ? null : new Date(Math.min(completeAtMs, Date.now()));
-    folders.push({ service, ...hostPath !== "" && { hostPath }, completeAt, problem: problem || null });
+    const name = { service, ...hostPath !== "" && { hostPath }, ...isOutsideVolumes && { isOutsideVolumes } };
+    folders.push({ ...name, completeAt, problem: problem || null });
   }
   return folders;
 }

@@ -48,7 +48,7 @@ export class Writing {
       this.collector.collect();
       const found = await surveyCluster(this.node, this.collector);
       this.completeness.follow(found, () => this.writer ?? NO_PROGRESS);
-      return found;
+      return this.#withToldOmissions(found);
     };
     this.writer ??= outsideCalls(() => {
       const place = isDeputy ? this.place.ofDeputy() : this.place;
@@ -73,7 +73,11 @@ export class Writing {
   async written(): Promise<Written> {
     const survey = await surveyCluster(this.node, this.collector);
     const reviewed = await this.completeness.review(survey, () => this.writer ?? NO_PROGRESS);
-    return { ...coverageOf(survey), ...reviewed, problem: this.writer?.problem ?? this.collector.problem ?? null };
+    return {
+      ...coverageOf(this.#withToldOmissions(survey)),
+      ...reviewed,
+      problem: this.writer?.problem ?? this.collector.problem ?? null,
+    };
   }
 
   findings(): KnownFinding[] {
@@ -84,6 +88,11 @@ export class Writing {
       ? writer.findings()
       : [{ code: "backup-failing", text: `the cluster's backup ${problem}` }];
     return [...ofWriter, ...completeness.findings()];
+  }
+
+  #withToldOmissions(survey: Survey): Survey {
+    const uncovered = [...survey.facts.uncovered, ...this.completeness.outsideVolumes];
+    return { ...survey, facts: { ...survey.facts, uncovered } };
   }
 }
 
