@@ -160,6 +160,7 @@ export class FolderReader implements ChangeReader, PathListener {
     yield* tracked.catchUp();
     tracked.mapped.removeClosed();
     tracked.mapped.findPastWrites();
+    if (tracked.silentChanges !== undefined && this.#overflows !== -1) yield* tracked.silentChanges.find(this.table);
     this.#omitted.clear();
     this.#omitUnprotected();
     const { finds } = tracked.vanishedLinks;

@@ -26,6 +26,7 @@
  * `path_copier.ts` copies contents. `tree_copier.ts` adds renames, hard links, times and modes.
  * `blank_blocks.ts` leaves out the zeros by which a file has grown.
  * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
+ * `silent_changes.ts` finds those that have no event, in a folder without `[cell.data]`.
  * `outside_mappings.ts` finds the files that other processes may have mapped, for the batch after the program's end.
  * `quiet_files.ts` tells a restarted agent which files it need not read.
  *

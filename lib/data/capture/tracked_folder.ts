@@ -18,6 +18,7 @@ import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
 import { ProgramPause } from "./program_pause.ts";
 import { QuietFiles } from "./quiet_files.ts";
+import { SilentChanges } from "./silent_changes.ts";
 import type { Steps } from "./steps.ts";
 import { type StampedContents, TrackedFile } from "./tracked_file.ts";
 import { VanishedLinks } from "./vanished_links.ts";
@@ -39,6 +40,8 @@ export class TrackedFolder implements FolderContext, Disposable {
   readonly mappable: MappableFiles;
   readonly writeLogs: WriteLogs<TrackedFile>;
   readonly pause: ProgramPause | undefined;
+  /** Set with `CaptureOptions.mayPause`, whose batches are rare, and whose folder may be shared with others. */
+  readonly silentChanges: SilentChanges | undefined;
   readonly log: (line: string) => void;
   readonly maySwitchToWal: () => boolean;
   readonly quietFiles: QuietFiles;
@@ -78,13 +81,17 @@ export class TrackedFolder implements FolderContext, Disposable {
     this.log = log;
     this.maySwitchToWal = maySwitchToWal;
     this.pause = mayPause ? new ProgramPause(pids ?? (() => [])) : undefined;
+    this.silentChanges = mayPause ? new SilentChanges(this) : undefined;
     this.quietFiles = new QuietFiles(this, metaFolder);
     this.processes = new ProcessFiles(pids ?? (() => []));
     this.mappable = new MappableFiles(folder.path, this.processes, (path) => this.watch.filter.ignores(path, false));
     this.watch = new FolderWatch(
       folder.path,
       new PathFilter([...options.exclude()]),
-      (path) => folder.openFolder(path),
+      (path) => {
+        this.silentChanges?.disks.beforeListing(path);
+        return folder.openFolder(path);
+      },
       this.#onEvent.bind(this),
       this.mappable,
     );
@@ -205,6 +212,12 @@ export class TrackedFolder implements FolderContext, Disposable {
     for (const listener of this.listeners) listener.onChange(path);
   }
 
+  /** Has a path read anew that was created, replaced or deleted without an event. */
+  onSilentNameChange(path: string, isFolder: boolean): void {
+    if (isFolder) this.watch.listAgain(path);
+    this.#onEvent(path, isFolder ? FOUND | IN.ISDIR : FOUND, 0);
+  }
+
   [Symbol.dispose](): void {
     for (const file of this.files.values()) {
       file.isReplaced = true;
@@ -306,6 +319,7 @@ export class TrackedFolder implements FolderContext, Disposable {
       this.forget(file);
       this.announce(file.path);
     }
+    if (mask & IN.ISDIR) this.silentChanges?.disks.forget(path);
     if (mask & IN.DELETE) this.deletedAtMs = performance.now();
     if (mask & IN.MOVED_FROM) {
       setBounded(this.#renamed, cookie, { path, file: before }, CONCURRENT_RENAMES_MAX);

@@ -88,7 +88,7 @@ export class VanishedLinks implements Disposable {
       const links = [...tracked.linksOf(inode)];
       // The question comes first, so that the last comparison follows the close.
       const isOpen = links.some((file) => !file.isDatabase && orElse(() => isOpenForWriting(file.fd()), true));
-      for (const file of links) this.#compare(file);
+      for (const file of links) this.compare(file);
       if (!isOpen) this.#openInodes.delete(inode);
       yield;
     }
@@ -139,10 +139,11 @@ export class VanishedLinks implements Disposable {
     if (file.isReplaced) return;
     // The watch comes first, so that no change falls between the two.
     if (this.#isLarge && !hasProgramEnded) this.#unchanged.add(file, `${folder.path}/${file.path}`);
-    this.#compare(file);
+    this.compare(file);
   }
 
-  #compare(file: TrackedFile): void {
+  /** Announces a file if it differs from its stamp. */
+  compare(file: TrackedFile): void {
     const { tracked } = this;
     const { stamp } = file;
     if (stamp === undefined) return;
