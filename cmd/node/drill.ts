@@ -19,7 +19,7 @@ import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { packageManifest, usedHostFoldersOf } from "../../lib/package/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { EXIT } from "../command/exit_code.ts";
-import { commandsIfLost, planLines, type ServiceOutcome } from "../restore/restore_text.ts";
+import { commandsIfLost, drillSummary, planLines, type ServiceOutcome } from "../restore/restore_text.ts";
 import { reportLosses, reportOf, type RestoreReport } from "../restore/run_restore.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
@@ -49,8 +49,7 @@ export async function runDrill(request: RestoreRequest): Promise<RestoreReport> 
   const outcomes = resultIn<ServiceOutcome[]>(await child.stdout.text(), "the drill");
   await child.exited;
   const report = reportOf(plan, outcomes, []);
-  const up = outcomes.filter(({ state }) => state === "up").length;
-  say(`drill: ${up} of ${outcomes.length} services came up healthy. The place was only read`);
+  say(drillSummary(outcomes));
   reportLosses(plan);
   for (const what of plan.uncovered) say(escapeControls(`error: the backup lacks ${what}`));
   if (plan.uncovered.length > 0) process.exitCode = EXIT.failed;

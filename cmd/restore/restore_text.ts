@@ -69,9 +69,10 @@ export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]
   const waiting = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "waits"));
   // The data of a stopped service has to come to this node too.
   const stopped = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "stopped"));
+  // A takeover asks, and fails without a terminal. The removal that follows it cannot be undone, and must not run then.
   const ifLost = commandsIfLost(plan, members.length === 0 ? [] : [...waiting, ...stopped]).map((words) =>
     commandText(...words)
-  ).join("; ");
+  ).join(" && ");
   return [
     ...hosts.length === 0 ? [] : [
       `If the machine's address has changed, point the DNS records of ${
@@ -119,6 +120,16 @@ export function lossLines(plan: RestorePlan): string[] {
 export function outcomeLines(outcomes: readonly ServiceOutcome[]): string[] {
   const verbs = { up: "is up", stopped: "is stopped, as it was", waits: "waits", down: "is not up" };
   return outcomes.map(({ name, state, reason }) => `${name} ${verbs[state]}${reason === null ? "" : `: ${reason}`}`);
+}
+
+/** The last line of a drill. */
+export function drillSummary(outcomes: readonly ServiceOutcome[]): string {
+  const count = (wanted: ServiceOutcome["state"]): number => outcomes.filter(({ state }) => state === wanted).length;
+  const stopped = count("stopped");
+  const rest = stopped === 0 ? "" : `, and ${stopped} stayed stopped`;
+  return `drill: ${count("up")} of ${
+    outcomes.length - stopped
+  } services came up healthy${rest}. The place was only read`;
 }
 
 function dataText({ dataAtMs, warning }: PlannedFolder): string {

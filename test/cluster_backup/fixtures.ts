@@ -1,3 +1,4 @@
+import { expect } from "bun:test";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { RestoreReport } from "../../cmd/restore/run_restore.ts";
@@ -76,7 +77,8 @@ export function filesIn(folder: string): Map<string, string> {
 /** Runs the commands that a restore has printed for members that never return. */
 export async function runStepsIfLost(node: ClusterNode, { left }: RestoreReport): Promise<void> {
   const steps = left.find((step) => step.includes(" will never return: "))!.split(" will never return: ")[1]!;
-  for (const args of steps.split("; ").map((step) => step.split(" ").slice(1))) {
-    await node.ok(args[0] === "data" ? [...args, "--yes"] : args);
+  for (const args of steps.split(" && ").map((step) => step.split(" ").slice(1))) {
+    // The shell would stop at any other exit code, also at that of an incomplete answer.
+    expect(await node.cell(args[0] === "data" ? [...args, "--yes"] : args)).toMatchObject({ exit: 0 });
   }
 }
