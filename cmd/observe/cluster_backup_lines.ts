@@ -60,7 +60,5 @@ function folderName({ service, hostPath }: FolderProgress): string {
 
 function folderLine(folder: BackupReport["data"][number]): string {
   const { node, problem } = folder;
-  return `  ${folderName(folder)} on ${node}: ${
-    problem === null ? "its first snapshot is being written" : `its backup ${problem}`
-  }`;
+  return `  ${folderName(folder)} on ${node}: its backup ${problem ?? "is starting"}`;
 }
