@@ -33,7 +33,7 @@ export async function takeOverHere(service: string, from: string | undefined, ye
       : "";
     await confirm(
       `${[service, "will leave", lost, "and run on", node, files].join(" ").trim()}.\n` +
-        `It loses the conditions of --where that ${node} does not meet. Files that only ${lost} has stay there.`,
+        `It loses the conditions of --where that ${node} does not meet. Files that are only on ${lost} stay there.`,
       yes,
     );
     await agent.takeOverData(service, 0, 0);

@@ -81,7 +81,8 @@ test("a backup without keys brings back variables, also for a rollback, and secr
   rmSync(machine.home, { recursive: true });
   expect((await machine.cell(["restore", file])).stderr).toContain("its secrets are sealed");
   const wrong = { CELL_BACKUP_KEY: "another key, which is long enough" };
-  expect((await machine.cell(["restore", file], { env: wrong })).stderr).toContain("the key is wrong");
+  expect((await machine.cell(["restore", file], { env: wrong })).stderr)
+    .toContain("the key is wrong. It needs the CELL_BACKUP_KEY with which the file was saved");
   expect(await restoreAndAsk({ env })).toBe("three/old");
 
   rmSync(machine.home, { recursive: true });

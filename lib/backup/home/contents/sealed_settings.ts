@@ -68,7 +68,8 @@ export async function takeSecrets(stage: string, keyOf: SecretsKey): Promise<str
     if (!areSealedFor(folder, key.publicKey)) {
       throw new CellError(
         "PERMISSION_DENIED",
-        "the key is wrong. It needs the key that cell backup has named for this file",
+        "the key is wrong. It needs the CELL_BACKUP_KEY with which the file was saved, or else the key that " +
+          "the cluster's backup had at that time",
       );
     }
     takeBackupGrants(folder, key, node);
