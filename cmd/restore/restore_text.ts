@@ -69,10 +69,7 @@ export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]
   const waiting = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "waits"));
   // The data of a stopped service has to come to this node too.
   const stopped = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "stopped"));
-  // A takeover asks, and fails without a terminal. The removal that follows it cannot be undone, and must not run then.
-  const ifLost = commandsIfLost(plan, members.length === 0 ? [] : [...waiting, ...stopped]).map((words) =>
-    commandText(...words)
-  ).join(" && ");
+  const ifLost = sequenceText(commandsIfLost(plan, members.length === 0 ? [] : [...waiting, ...stopped]));
   return [
     ...hosts.length === 0 ? [] : [
       `If the machine's address has changed, point the DNS records of ${
@@ -175,4 +172,13 @@ function dataSteps(service: PlannedService): string[] {
 
 function commandText(...words: string[]): string {
   return ["cell", ...words.map((word) => shellText(word))].join(" ");
+}
+
+/**
+ * A line for the shell that ends at the first command that fails. A takeover asks, and fails without a terminal. The
+ * removal after it cannot be undone, and must not run then.
+ */
+function sequenceText(commands: readonly string[][]): string {
+  const line = commands.map((words) => commandText(...words)).join("; ");
+  return commands.length > 1 ? `(set -e; ${line};)` : line;
 }

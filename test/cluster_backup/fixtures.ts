@@ -77,7 +77,7 @@ export function filesIn(folder: string): Map<string, string> {
 /** Runs the commands that a restore has printed for members that never return. */
 export async function runStepsIfLost(node: ClusterNode, { left }: RestoreReport): Promise<void> {
   const steps = left.find((step) => step.includes(" will never return: "))!.split(" will never return: ")[1]!;
-  for (const args of steps.split(" && ").map((step) => step.split(" ").slice(1))) {
+  for (const args of steps.match(/(?<=cell )[^;]+/g)!.map((step) => step.split(" "))) {
     // The shell would stop at any other exit code, also at that of an incomplete answer.
     expect(await node.cell(args[0] === "data" ? [...args, "--yes"] : args)).toMatchObject({ exit: 0 });
   }
