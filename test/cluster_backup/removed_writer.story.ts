@@ -3,8 +3,8 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { ClusterNode, until } from "../harness/mod.ts";
-import { KEY, untilBackedUp } from "./fixtures.ts";
+import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { KEY, NOTES, untilBackedUp } from "./fixtures.ts";
 
 const ENDED = "the node that wrote it is no longer a member";
 
@@ -39,3 +39,21 @@ test.each(["goes on", "turns it off"])(
   },
   4 * MINUTE,
 );
+
+test("a file without keys brings no writer to a new machine, which says so until the user decides", async () => {
+  await using machines = TestCluster.ofHomes({ old: {}, next: {} });
+  const [old, next] = machines.nodes as [ClusterNode, ClusterNode];
+  const [place, file] = [join(old.folder, "place"), join(old.folder, "file")];
+  mkdirSync(place);
+  await old.up();
+  await old.deploy("notes", NOTES, ["--observe", "0"]);
+  await old.ok(["backup", "--to", place], { env: KEY });
+  await old.ok(["backup", file]);
+  await old.kill();
+  await next.ok(["restore", file, "--yes"], { env: KEY });
+  await next.up();
+  const health = async (): Promise<string> => (await next.cell(["health", "--all"])).stdout;
+  await until(async () => (await health()).includes(ENDED), "the finding");
+  await next.ok(["backup", "--to", "off"]);
+  expect(await health()).not.toContain("backup");
+});

@@ -27,8 +27,23 @@ export function announce(fleet: Fleet, settings: WriterSettings | undefined): vo
   fleet.view?.extensions.write(BACKUP_DEPUTY, "", Buffer.from(deputy ?? ""));
 }
 
-/** The latest announcement of any node. */
+/** The latest announcement of any node, unless it is `foreignAnnouncementOf`. */
 export function announcementOf(fleet: Fleet): Announcement | undefined {
+  const latest = latestAnnouncement(fleet);
+  return latest === undefined || isForeign(fleet, latest) ? undefined : latest;
+}
+
+/** The announcement that a backup file without keys has brought from its cluster to a new one, which lacks that writer. */
+export function foreignAnnouncementOf(fleet: Fleet): Announcement | undefined {
+  const latest = latestAnnouncement(fleet);
+  return latest !== undefined && isForeign(fleet, latest) ? latest : undefined;
+}
+
+function isForeign({ view }: Fleet, { node }: Announcement): boolean {
+  return node !== view?.self.id && view?.node(node) === undefined;
+}
+
+function latestAnnouncement(fleet: Fleet): Announcement | undefined {
   const record = fleet.view?.extensions.read(CLUSTER_BACKUP).at(-1);
   if (record === undefined) return undefined;
   const text = new TextDecoder().decode(record.body.payload);

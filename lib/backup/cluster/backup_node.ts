@@ -115,6 +115,7 @@ export class BackupNode implements Omit<ClusterBackupApi, "chooseForBackup"> {
       const settings = { ...place.knownAccess, generation: before?.generation ?? await place.beginGeneration() };
       writeSettings(settings);
       this.#write(settings, place);
+      announce(this.options.fleet, settings);
     });
   }
 

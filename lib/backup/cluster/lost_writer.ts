@@ -4,7 +4,7 @@
  */
 import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
-import { announcementOf } from "./announcement.ts";
+import { announcementOf, foreignAnnouncementOf } from "./announcement.ts";
 
 const LOST_WRITER: ExtensionType = { name: "backup-writer-lost", version: 1, signers: "managers" };
 /** The payload is the place, or begins with this word, which ends the alarm. An empty one would only withdraw this node's own statement. */
@@ -24,7 +24,7 @@ export interface LostWriter {
 
 /** Records the loss if one of these nodes writes the backup. To be called while their records still count. */
 export function noteRemovals(fleet: Fleet, removed: readonly string[]): void {
-  const announced = announcementOf(fleet);
+  const announced = announcementOf(fleet) ?? foreignAnnouncementOf(fleet);
   const latest = fleet.view?.extensions.read(LOST_WRITER).at(-1);
   if (announced !== undefined && removed.includes(announced.node)) {
     fleet.view?.extensions.write(LOST_WRITER, "", Buffer.from(announced.place));
@@ -37,7 +37,11 @@ export function noteRemovals(fleet: Fleet, removed: readonly string[]): void {
 /** Undefined while a node writes the backup, and after the user has turned it off. */
 export function lostWriterOf(fleet: Fleet): LostWriter | undefined {
   const record = fleet.view?.extensions.read(LOST_WRITER).at(-1);
-  if (record === undefined || announcementOf(fleet) !== undefined) return undefined;
+  if (announcementOf(fleet) !== undefined) return undefined;
+  if (record === undefined) {
+    const foreign = foreignAnnouncementOf(fleet);
+    return foreign && { place: foreign.place, witness: fleet.view!.self.id };
+  }
   const place = new TextDecoder().decode(record.body.payload);
   return place.startsWith(SETTLED) ? undefined : { place, witness: record.writer };
 }
@@ -46,5 +50,6 @@ export function lostWriterOf(fleet: Fleet): LostWriter | undefined {
 export function settleLostWriter(fleet: Fleet): void {
   const { extensions } = fleet.view ?? {};
   // An unchanged payload would keep its time, and so lose against a node that has heard of the removal late.
-  if (extensions?.read(LOST_WRITER).length) extensions.write(LOST_WRITER, "", Buffer.from(`${SETTLED} ${Date.now()}`));
+  const hasAlarm = extensions?.read(LOST_WRITER).length || foreignAnnouncementOf(fleet) !== undefined;
+  if (hasAlarm) extensions?.write(LOST_WRITER, "", Buffer.from(`${SETTLED} ${Date.now()}`));
 }

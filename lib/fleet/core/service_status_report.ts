@@ -31,8 +31,6 @@ import { replacedAtMs } from "./service_planner.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 import { isPinned, isPinnedTo, isStoppedOn } from "./pinned_placement.ts";
 
-/** Why a pinned service runs nowhere. It is no fault, since a user has removed the node. */
-const NO_NODE_LEFT = "its node has left the cluster. To start it anew, run cell rm and deploy it again";
 const SILENT = `it has not reported for ${SILENCE_MS_MAX / SECOND} s`;
 
 /** The status of a service, as commands show it. */
@@ -347,7 +345,7 @@ function notesOf(
     ...(undone === null || (release === null && byHand.length === 0)
       ? []
       : [`release ${undone.release} was undone: it failed on ${undone.node}`]),
-    ...isPinned(plan.size) && release !== null && plan.shares.size === 0 ? [NO_NODE_LEFT] : [],
+    ...isPinned(plan.size) && release !== null && plan.shares.size === 0 ? [noNodeText(plan)] : [],
     ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
     ...empty.map(({ node, status }) => `${node.name} started without the data on ${status.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) =>
@@ -381,4 +379,12 @@ function takenOverOn({ reports }: Plan): string[] {
 
 function byNode(one: { node: string }, other: { node: string }): number {
   return compareText(one.node, other.node);
+}
+
+/** Says why a pinned service runs nowhere. It is no fault, since a user has removed the node. */
+function noNodeText({ service, reports }: Plan): string {
+  const withFiles = reports.values().find(({ node, status }) => node.isLive && status.hasData)?.node.name;
+  return withFiles === undefined
+    ? "its node has left the cluster. To start it anew, run cell rm and deploy it again"
+    : `its node has left the cluster. To start it with the files on ${withFiles}, run there: cell data takeover ${service}`;
 }
