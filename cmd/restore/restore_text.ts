@@ -158,6 +158,14 @@ function dataSteps(service: PlannedService): string[] {
     ...hostFolders.filter((folder) => isMissing(folder) && !folder.isPresent).map(({ source, path }) =>
       `To fill ${path}, with the key as CELL_BACKUP_KEY: ${commandText("data", "pull", source, path)}`
     ),
+    // The backup goes on with the files that are here, so only the time leads to the former ones.
+    ...hostFolders.filter(({ isPresent, dataAtMs }) => isPresent && dataAtMs !== null).map((
+      { source, path, dataAtMs },
+    ) =>
+      `${path} has files here, and was not restored. To get those of the backup, with the key as CELL_BACKUP_KEY: ${
+        commandText("data", "pull", source, "NEW_FOLDER", "--at", new Date(dataAtMs!).toISOString())
+      }`
+    ),
     ...lacksData(service) ? [`${name} waits for its data. To start it with the files that it has: ${takeover}`] : [],
     ...otherFolders.filter((folder) => !isMissing(folder)).map(({ node, source }) =>
       `${name} had other files on ${node}. To get them, with the key as CELL_BACKUP_KEY: ${

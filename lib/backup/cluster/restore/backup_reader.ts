@@ -111,7 +111,7 @@ export class BackupReader {
     const { state: { node, services }, atMs } = this.chosen;
     const context = { place: this.place, node, atMs, stage, downloads: this.folder, isDrill };
     const paths = services.flatMap(({ hostFolders = [] }) => hostFolders.map(({ path }) => path));
-    const hosts = new HostFolders(paths, isDrill ? stage : undefined);
+    const hosts = new HostFolders(paths, isDrill ? stage : undefined, this.place.access.place);
     return services.filter(({ isRemoved }) => !(isRemoved && isDrill)).map((saved) =>
       new StoredService(saved, context, hosts)
     );

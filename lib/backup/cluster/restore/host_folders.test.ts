@@ -52,9 +52,15 @@ test("the next restore finishes an interrupted move", async () => {
   renameSync(join(nas, ".restoring.here/files"), join(nas, ".restoring.here/moving"));
   renameSync(join(nas, ".restoring.here/moving/a"), join(nas, "a"));
   const hosts = new HostFolders([nas], undefined);
-  expect(hosts.hasFiles(nas)).toBe(true);
-  await hosts.moveIntoPlace({ ...WHOLE, path: nas, isPresent: true });
+  expect(hosts.hasFiles(nas)).toBe(false);
+  await hosts.moveIntoPlace({ ...await hosts.download(stored("a", "b"), nas), path: nas });
   expect(entriesOf(nas)).toEqual(["a", "b"]);
+});
+
+test("neither a file manager's notes nor the place keep a folder from being filled", () => {
+  write(nas, [".DS_Store", "x/Thumbs.db", "x/place/states/1"]);
+  expect(new HostFolders([nas], undefined, join(nas, "x/place")).hasFiles(nas)).toBe(false);
+  expect(new HostFolders([nas], undefined, "s3://bucket/home").hasFiles(nas)).toBe(true);
 });
 
 test("a refused download goes away", async () => {

@@ -1,7 +1,8 @@
-import { mkdirSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, realpathSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { errorCode, orElse, toCellError } from "../../../base/mod.ts";
 import { moveEntry, namesIn, removeTree, statusOf } from "../../../data/changes/mod.ts";
+import { home } from "../../../host/home/mod.ts";
 import { syncPath } from "../../../host/sys/mod.ts";
 import { hostFolderName } from "../place/mod.ts";
 import type { PlannedFolder, PlannedHostFolder } from "../restore_plan.ts";
@@ -13,6 +14,9 @@ const DOWNLOAD = `${INCOMING}/files`;
 /** The download has this name while its files move, so that the next run finishes an interrupted move. */
 const MOVING = `${INCOMING}/moving`;
 
+/** A disk or a file manager leaves these in a folder that its user takes for empty. */
+const LITTER = /^(?:lost\+found|\.DS_Store|\._\.DS_Store|\.localized|Thumbs\.db|desktop\.ini|@eaDir)$/;
+
 /** Returns the folder that stands in for a host folder in a drill's home. */
 export function drillFolderOf(home: string, path: string): string {
   return join(home, "data/.hosts", hostFolderName(path));
@@ -21,16 +25,22 @@ export function drillFolderOf(home: string, path: string): string {
 /** Fills the host folders of one restore. Several services may share a folder, and one folder may lie within another. */
 export class HostFolders {
   readonly #targets: ReadonlySet<string>;
+  /** The real paths of the place and the home. The backup of a host folder around them has left them out. */
+  readonly #ofCell: readonly (string | undefined)[];
   readonly #downloaded = new Map<string, PlannedFolder>();
 
   /** `paths` are all host folders of the state. A drill has stand-ins for them in `drillHome`. */
-  constructor(paths: readonly string[], private readonly drillHome: string | undefined) {
+  constructor(paths: readonly string[], private readonly drillHome: string | undefined, place?: string) {
+    this.#ofCell = [home(), ...place === undefined ? [] : [place]].map((path) =>
+      orElse(() => realpathSync(path), undefined)
+    );
     this.#targets = new Set(paths.map((path) => this.#targetOf(path)));
   }
 
   /** Whether a host folder has files of its own, and so has to stay as it is. */
   hasFiles(path: string): boolean {
-    return this.#hasFilesBelow(this.#targetOf(path));
+    const target = this.#targetOf(path);
+    return !isHalfMoved(target) && this.#hasFilesBelow(target);
   }
 
   /** Downloads a host folder, unless the backup of another service has already provided it. */
@@ -38,6 +48,7 @@ export class HostFolders {
     const target = this.#targetOf(path);
     const known = this.#downloaded.get(target);
     if (known !== undefined) return known;
+    if (isHalfMoved(target)) return await stored.describe();
     try {
       // A service may have left links of these names.
       for (const name of [INCOMING, DOWNLOAD]) {
@@ -65,7 +76,7 @@ export class HostFolders {
       if (this.#downloaded.get(target)?.isDamaged) await removeTree(incoming);
       return;
     }
-    if (!isPresent) {
+    if (!isPresent && !isFolder(moving)) {
       await removeTree(moving);
       renameSync(download, moving);
       syncPath(incoming);
@@ -83,8 +94,9 @@ export class HostFolders {
   #hasFilesBelow(folder: string): boolean {
     return orElse(() => namesIn(folder), []).some((name) => {
       const path = `${folder}/${name}`;
-      if (name === INCOMING || name === "lost+found" || this.#targets.has(path)) return false;
-      return !orElse(() => isFolder(path) && namesIn(path), false) || this.#hasFilesBelow(path);
+      if (name === INCOMING || LITTER.test(name) || this.#targets.has(path)) return false;
+      if (!orElse(() => isFolder(path) && namesIn(path), false)) return true;
+      return !this.#ofCell.includes(orElse(() => realpathSync(path), path)) && this.#hasFilesBelow(path);
     });
   }
 
@@ -96,6 +108,11 @@ export class HostFolders {
       else if (isFolder(source) && isFolder(target) && !this.#targets.has(target)) this.#moveEntries(source, target);
     }
   }
+}
+
+/** Whether a restore was interrupted while it moved a download into this host folder. */
+function isHalfMoved(target: string): boolean {
+  return orElse(() => isFolder(`${target}/${INCOMING}`) && isFolder(`${target}/${MOVING}`), false);
 }
 
 function isFolder(path: string): boolean {
