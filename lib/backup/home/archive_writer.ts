@@ -11,6 +11,7 @@ import {
   FIRST_LINE_WITH_HOLES,
   FIRST_LINE_WITH_LINKS,
   HOLE_BASE,
+  savedMode,
 } from "./backup_format.ts";
 import type { BackupEntry } from "./contents/store_interface.ts";
 import { type FilePath, GONE } from "./non_utf8_paths.ts";
@@ -19,7 +20,6 @@ import { openWithin } from "./open_within_folder.ts";
 /** The smallest hole that a backup leaves out. */
 const HOLE_BYTES_MIN = 64 * KIB;
 const FILE_MODE = 0o600;
-const OWNER_BITS = 0o700;
 const NOTHING = new Uint8Array(0);
 
 /** Writes a new backup file that only its owner can read. System errors are thrown unwrapped. */
@@ -66,7 +66,7 @@ export class ArchiveWriter implements Disposable {
     this.#isEmpty = false;
     const found = fstatSync(fd);
     const kind = found.isDirectory() ? "folder" : "file";
-    const mode = found.mode & OWNER_BITS;
+    const mode = savedMode(String(path), found.mode);
     this.#writeHead({ ...written(path), kind, mode, modifiedAt: found.mtimeMs });
     this.#contentHash.update(`\0${path}\0${meaning ?? ""}`);
     if (kind === "folder") return;

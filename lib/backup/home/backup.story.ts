@@ -66,6 +66,33 @@ test("a new machine gets services, packages, data and settings back, and no keys
   expect(Object.keys(after).filter((path) => path.startsWith("keys"))).toEqual([]);
 });
 
+test("a service's files and folders keep their modes", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  const modes = { "site/page": 0o644, "site/run": 0o751, "site": 0o555 };
+  const at = (path: string): string => join(home(), "data/hello", path);
+  mkdirSync(at("site"));
+  for (const path of ["site/page", "site/run"]) writeFileSync(at(path), "");
+  for (const [path, mode] of Object.entries(modes)) chmodSync(at(path), mode);
+  await writeBackup(join(place.folder, "backup"));
+  chmodSync(at("site"), 0o700);
+  moveTo(place, "second");
+  await restoreBackup(join(place.folder, "backup"));
+  expect(Object.keys(modes).map((path) => statSync(at(path)).mode & 0o777)).toEqual(Object.values(modes));
+  chmodSync(at("site"), 0o700);
+});
+
+test("a restore removes the read-only folders of a killed one", async () => {
+  await using place = new TestHome();
+  fillHome("hello");
+  await writeBackup(join(place.folder, "backup"));
+  const left = join(home(), ".restoring-killed/new/data/hello/site");
+  mkdirSync(join(left, "inner"), { recursive: true });
+  chmodSync(left, 0o555);
+  await restoreBackup(join(place.folder, "backup"));
+  expect(readdirSync(home())).not.toContain(".restoring-killed");
+});
+
 test("with its keys a node comes back as who it was; the secret of the machine's processes stays there", async () => {
   await using place = new TestHome();
   fillHome("hello");

@@ -46,10 +46,20 @@ export interface EntryHead {
   readonly kind: "file" | "folder" | "link";
   /** The target of a link. Each character is one byte. */
   readonly target?: string;
-  /** The owner's permission bits. */
+  /** The permission bits of `savedMode`. Up to Cell 0.4.0, writers and readers kept only the owner's. */
   readonly mode: number;
   /** The modification time, in milliseconds since 1970. */
   readonly modifiedAt: number;
   /** Set by Cell 0.4.0 on a second entry of a service's folder, after its files: why the service may not start from them. */
   readonly doubt?: string;
+}
+
+/** Whether a path lies within a service's folder, which only its owner can enter. */
+export function isServiceFile(path: string): boolean {
+  return /^data\/[^/]+\/./s.test(path);
+}
+
+/** The permission bits that a backup keeps. Cell's own files are private, whatever their mode was. */
+export function savedMode(path: string, mode: number): number {
+  return mode & (isServiceFile(path) ? 0o777 : 0o700);
 }

@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   fchmodSync,
   fsyncSync,
   ftruncateSync,
@@ -24,13 +25,16 @@ import {
   FIRST_LINE_WITH_LINKS,
   HEAD_BYTES_MAX,
   HOLE_BASE,
+  isServiceFile,
+  savedMode,
 } from "./backup_format.ts";
 import { STORES } from "./contents/store_list.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
 
-const OWNER_BITS = 0o700;
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
+/** The next backup has to list each folder. */
+const FOLDER_READ_BITS = 0o500;
 /** The largest timestamp that a `Date` can hold. */
 const TIME_MAX = 8.64e15;
 /** Each page of zeros becomes a hole, also in a backup that has written its zeros out. */
@@ -73,6 +77,7 @@ export async function unpackBackup(path: string, folder: string): Promise<Unpack
   const head = headOf(await reader.whole("its head", HEAD_BYTES_MAX));
   const doubts = new Map<string, string>();
   const links = new Map<Buffer, string>();
+  const folderModes = new Map<Buffer, number>();
   for (;;) {
     const bytes = await reader.whole("the head of a file", HEAD_BYTES_MAX);
     if (bytes.length === 0) break;
@@ -82,11 +87,14 @@ export async function unpackBackup(path: string, folder: string): Promise<Unpack
     mkdirSync(needed, { recursive: true, mode: FOLDER_MODE });
     if (entry.kind === "file") await writeFile(reader, entry, target);
     if (entry.kind === "link") links.set(target, entry.target!);
+    if (entry.kind === "folder" && isServiceFile(entry.path)) folderModes.set(target, entry.mode);
     if (entry.doubt !== undefined) doubts.set(basename(entry.path), entry.doubt);
   }
   await reader.end();
   // The links come last, when all their folders exist, so that nothing is created through one.
   for (const [path, target] of links) symlinkSync(Buffer.from(target, "latin1"), path);
+  // A folder may lose its write permission only when it is filled.
+  for (const [path, mode] of folderModes) chmodSync(path, mode | FOLDER_READ_BITS);
   return { ...head, doubts };
 }
 
@@ -127,13 +135,13 @@ function entryOf(bytes: Uint8Array): EntryHead {
   const { path: place, encoding, kind, mode, modifiedAt, doubt, target } = head;
   // Only a service's own files may be links, since the agent follows those of the other stores.
   const isLink = kind === "link" && typeof target === "string" && /^[^\0]+$/.test(target) &&
-    /^data\/[^/]+\/./.test(String(place));
+    isServiceFile(String(place));
   const isKnown = (kind === "file" || kind === "folder" || isLink) && typeof mode === "number" && isTime(modifiedAt);
   // A character above 0xff would be truncated to one byte, which could be a slash.
   const isEncoded = (text: string) => encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(text));
   if (typeof place === "string" && isPlace(place) && isEncoded(place) && isKnown) {
     const optional = { ...encoding === "latin1" && { encoding } as const, ...typeof doubt === "string" && { doubt } };
-    return { path: place, ...optional, ...isLink && { target }, kind, mode: mode & OWNER_BITS, modifiedAt };
+    return { path: place, ...optional, ...isLink && { target }, kind, mode: savedMode(place, mode), modifiedAt };
   }
   throw unusableBackup(`it has a path that does not belong in a home: ${JSON.stringify(head).slice(0, 200)}`);
 }

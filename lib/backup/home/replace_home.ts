@@ -1,6 +1,7 @@
-import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { lstatSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
+import { removeTreeSync } from "../../data/changes/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import { storesIn } from "./contents/store_list.ts";
@@ -92,7 +93,8 @@ function* recoverySteps(): Generator<void, RestoreOutcome | undefined, void> {
     renameSync(old, replaced);
     yield;
   }
-  rmSync(pending, { recursive: true });
+  // The restored data may have folders without write permission.
+  removeTreeSync(pending);
   return { outcome: isDecided ? "finished" : "undone", replaced };
 }
 

@@ -1,6 +1,7 @@
-import { readdirSync, rmSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
+import { removeTree } from "../../data/changes/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
 import { migrateHome } from "../../migration/mod.ts";
 import { type DataSettings, dataSettings, packageManifest } from "../../package/mod.ts";
@@ -89,7 +90,7 @@ async function replaceWith<T>(
   fill: (stage: string) => Promise<T>,
 ): Promise<{ filled: T; hasData: boolean; replaced: string | undefined }> {
   for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
-    rmSync(join(home(), name), { recursive: true, force: true });
+    await removeTree(join(home(), name));
   }
   // Disposal deletes this temporary folder only if the restore fails before `replaceHome`, which renames the folder.
   await using folder = new TemporaryFolder(join(home(), STAGE_PREFIX));

@@ -1,4 +1,5 @@
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync } from "node:fs";
+import { removeTree } from "../../data/changes/mod.ts";
 
 /**
  * Removes the folder when stdin closes, as it does when the parent exits. Ignores signals, which are meant for the
@@ -30,7 +31,7 @@ export class TemporaryFolder implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#remover?.stdin.end();
     await this.#remover?.exited;
-    rmSync(this.path, { recursive: true, force: true });
+    await removeTree(this.path);
   }
 }
 

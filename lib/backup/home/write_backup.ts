@@ -1,8 +1,9 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { CellError, nameList } from "../../base/mod.ts";
+import { CellError, nameList, orElse } from "../../base/mod.ts";
 import { home, nodeFile, readNodeFile } from "../../host/home/mod.ts";
 import { carriesSandboxMark, syncPath } from "../../host/sys/mod.ts";
+import { hostFoldersOf, packageManifest } from "../../package/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
 import { ArchiveWriter } from "./archive_writer.ts";
@@ -77,6 +78,7 @@ export async function writeBackup(
       writer.end();
     }
     const services = servicesIn(folder);
+    if (data) warnings.push(...hostFoldersLeftOut(folder));
     if (!keys) warnings.push(...signingKeysAtStake(), ...notifyUrlsAtStake(), ...await ownCertificatesAtStake());
     await checkBackup(complete);
     renameSync(complete, file);
@@ -117,6 +119,14 @@ function prepareSettings(scratch: string, publicKey: Uint8Array | undefined): vo
     "FAILED_PRECONDITION",
     `${nameList(withSecrets)} could not start from it without secrets, and there is no key to seal them for. ` +
       "Set CELL_BACKUP_KEY to a key of your own, or to that of cell backup --to. Or add --keys, and guard the file",
+  );
+}
+
+/** One line for each host folder that a service may write. `scratch` has the snapshot of the node's state. */
+function hostFoldersLeftOut(scratch: string): string[] {
+  return stateIn(scratch).flatMap(({ name, releases }) =>
+    releases.slice(-1).flatMap((release) => orElse(() => hostFoldersOf(packageManifest(release.package)), []))
+      .map((path) => `it lacks the host folder ${path} of ${name}. Only cell backup --to saves host folders`)
   );
 }
 
