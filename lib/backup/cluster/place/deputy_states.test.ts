@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { DAY } from "../../../base/mod.ts";
-import { type DatedState, deputyStateFor, hasLaterStore, mergedFacts } from "./deputy_states.ts";
+import { type DatedState, deputyStateFor, hasLaterStore, mergedFacts, ownServiceOmission } from "./deputy_states.ts";
 import { type ListedState, type SavedService, STATE_FORMAT } from "./state.ts";
 
 function listed(generation: number, timeMs: number): ListedState {
@@ -61,6 +61,15 @@ test.each([[1, 2], [2, 1]])(
       .toEqual({ ofWriter: "ann", onlyWriter: "ann", ofDeputy: "bob", onlyDeputy: "bob" });
   },
 );
+
+test.each([[1, 2], [2, 1]])("only the writer's installed packages return, with the times %d and %d", (one, other) => {
+  const [ofAnn, ofBob] = [ownServiceOmission("wiki", "ann"), ownServiceOmission("cam", "bob")];
+  const writer = state("ann", one, { wiki: 1, both: 1 }, { clocks: {}, uncovered: [ofBob] });
+  const deputy = state("bob", other, { cam: 1, both: 1 }, { clocks: {}, uncovered: [ofAnn] });
+  const { services, uncovered } = mergedFacts(writer, deputy);
+  expect(services).toEqual([...writer.services]);
+  expect(uncovered).toEqual([ofBob]);
+});
 
 test("a service keeps its data although the deputy has not got its package", () => {
   const services = [{ name: "notes", backup: "none", hasCopy: false }] as const;

@@ -36,9 +36,11 @@ export function hasLaterStore(deputy: State, writer: DatedState): boolean {
 export function mergedFacts(writer: DatedState, deputy: DatedState): ClusterFacts {
   const [earlier, later] = deputy.timeMs > writer.timeMs ? [writer, deputy] : [deputy, writer];
   const serviceOf = (name: string): SavedService | undefined => {
-    // The files of a removed service are those of the writer's node.
+    // A restore brings back the writer's node, and so only its removed services and installed packages.
     const [old, recent] = [earlier, later].map((state) =>
-      state.services.find((one) => one.name === name && (state === writer || !one.isRemoved))
+      state.services.find((one) =>
+        one.name === name && (state === writer || (!one.isRemoved && !isNodesOwn(state, name)))
+      )
     );
     const lead = (later.clocks?.[name] ?? 0) - (earlier.clocks?.[name] ?? 0);
     if (lead !== 0) return lead > 0 ? recent : old;
@@ -46,10 +48,27 @@ export function mergedFacts(writer: DatedState, deputy: DatedState): ClusterFact
     return recent === undefined || recent.backup === "none" ? old ?? recent : recent;
   };
   const names = new Set([...writer.services, ...deputy.services].map(({ name }) => name));
+  const lacksOwn = (state: State): string[] => state.services.map(({ name }) => ownServiceOmission(name, state.node));
+  // Each node says that the backup lacks the other's installed packages.
+  const uncovered = [
+    ...later.uncovered.filter((what) => !lacksOwn(writer).includes(what)),
+    ...writer.uncovered.filter((what) => lacksOwn(deputy).includes(what)),
+  ];
   return {
     ...later,
+    uncovered: [...new Set(uncovered)],
     node: writer.node,
     members: [later.node, ...later.members].filter((name) => name !== writer.node).sort(),
     services: [...names].flatMap((name) => serviceOf(name) ?? []),
   };
+}
+
+/** Says that the backup lacks a package that is installed on another node than the writer's. */
+export function ownServiceOmission(service: string, node: string): string {
+  return `${service}, which is ${node}'s own. Save that node in a file, and run cell backup --exclude ${service}`;
+}
+
+/** Whether the state's node has a service by itself. The cluster has no record of it, and so no clock. */
+function isNodesOwn({ clocks }: State, service: string): boolean {
+  return clocks !== undefined && !Object.hasOwn(clocks, service);
 }

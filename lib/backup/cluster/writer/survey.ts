@@ -17,7 +17,7 @@ import { blobsOf } from "../../home/mod.ts";
 import { neededReleases } from "../../../state/mod.ts";
 import { choiceOf } from "../choices.ts";
 import { nodesWithEvents } from "../node_events.ts";
-import type { ClusterFacts, SavedService } from "../place/mod.ts";
+import { type ClusterFacts, ownServiceOmission, type SavedService } from "../place/mod.ts";
 import { type Collector, hasPackage } from "./collector.ts";
 import { silentMembers } from "./silent_members.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
@@ -111,7 +111,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     ),
     // A restore brings back no other node, and so none of the services that only its own state has.
     ...elsewhere.filter(({ service }) => !excluded.includes(service)).map(({ service, node }) =>
-      `${service}, which is ${node.name}'s own. Save that node in a file, and run cell backup --exclude ${service}`
+      ownServiceOmission(service, node.name)
     ).sort(),
     ...silent.filter(({ isLasting }) => isLasting).map(({ what }) => what),
   ];
