@@ -25,10 +25,11 @@ export async function recordChoices(agent: AgentClient, { include = [], exclude 
   for (const word of exclude) await agent.chooseForBackup(word, false);
 }
 
-/** At a terminal, asks about each host folder that the user has neither included nor excluded. */
+/** At a terminal, asks about each host folder that the user has neither included nor excluded. A file cannot be included. */
 export async function askAboutHostFolders(agent: AgentClient): Promise<void> {
   if (!process.stdin.isTTY) return;
-  for (const { path, services } of await agent.undecidedFolders()) {
+  for (const { path, services, isFile } of await agent.undecidedFolders()) {
+    if (isFile) continue;
     const question = `${nameList(services)} may write the host folder ${path}. Back all of that folder up too?`;
     await agent.chooseForBackup(path, await isAnsweredYes(escapeControls(question)));
   }

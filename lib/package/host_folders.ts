@@ -1,4 +1,4 @@
-import { hostMountsIn } from "../base/mod.ts";
+import { hostMountsIn, shellText } from "../base/mod.ts";
 import { programSettings } from "./config/mod.ts";
 import type { PackageManifest } from "./format/mod.ts";
 
@@ -12,4 +12,10 @@ export function hostFoldersOf(manifest: Pick<PackageManifest, "settings" | "caps
 export function usedHostFoldersOf(manifest: Pick<PackageManifest, "settings" | "capsid">): string[] {
   const mounts = hostMountsIn(programSettings(manifest).image?.mounts ?? {});
   return [...mounts.map(({ path }) => path), ...hostFoldersOf(manifest)];
+}
+
+/** Says what to do about a path among `hostFoldersOf` that is no folder. */
+export function singleFileAdvice(path: string): string {
+  return `${path} is a single file, and the backup takes only folders. Move it into a folder, and give the service ` +
+    `that folder instead. Or go without it: cell backup --exclude ${shellText(path)}`;
 }

@@ -98,4 +98,4 @@ export { assertDatabasesArrive, keptDatabaseError, seededDatabases } from "./see
 export type { DeployedImports } from "./unchanged_imports.ts";
 export { assertNothingBesideCode } from "./written_beside_code.ts";
 export { digestsOf, imageOfPackage, imagesOf, type ReleaseImage } from "./release_image.ts";
-export { hostFoldersOf, usedHostFoldersOf } from "./host_folders.ts";
+export { hostFoldersOf, singleFileAdvice, usedHostFoldersOf } from "./host_folders.ts";

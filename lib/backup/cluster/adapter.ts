@@ -7,7 +7,7 @@ import type { ClusterBackupApi, ClusterBackupRequest, ClusterBackupStatus } from
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { announcementOf } from "./announcement.ts";
 import type { BackupNode } from "./backup_node.ts";
-import { choose } from "./choices.ts";
+import { choose, isSingleFile } from "./choices.ts";
 import { ClusterPlaces } from "./cluster_places.ts";
 import { LOST_WRITER_PROBLEM, lostWriterOf, noteRemovals } from "./lost_writer.ts";
 import { eventsBackupName } from "./node_events.ts";
@@ -140,7 +140,8 @@ export class ClusterBackupAdapter implements ClusterBackupApi {
   }
 
   async undecidedFolders(): ReturnType<ClusterBackupApi["undecidedFolders"]> {
-    return existsSync(settingsFile()) || this.places.isOn ? await (await this.#load()).undecidedFolders() : [];
+    const all = existsSync(settingsFile()) || this.places.isOn ? await (await this.#load()).undecidedFolders() : [];
+    return await Promise.all(all.map(async (one) => ({ ...one, isFile: await isSingleFile(one.path) })));
   }
 
   chooseForBackup(pathOrService: string, isIncluded: boolean): Promise<void> {

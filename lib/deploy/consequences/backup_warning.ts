@@ -1,4 +1,5 @@
 import { SECOND, shellText, toCellError } from "../../base/mod.ts";
+import { singleFileAdvice } from "../../package/mod.ts";
 import { connectToAgent, placedOwner } from "../../service/agent_client/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 
@@ -23,9 +24,11 @@ export async function noteMissingBackup(context: Context, service: string): Prom
 /** Names the host folders of a service about which the cluster's backup needs an answer. */
 export async function warnOfHostFolders(context: Context, service: string): Promise<void> {
   const all = await queryAdvice(context, service, "what the cluster's backup lacks", context.agent.undecidedFolders());
-  for (const { path } of all?.filter(({ services }) => services.includes(service)) ?? []) {
-    const advice = `Run cell backup --include ${shellText(path)}, or --exclude`;
-    report(context, "backup-incomplete", service, `${service}: the backup lacks its host folder ${path}. ${advice}`);
+  for (const { path, isFile } of all?.filter(({ services }) => services.includes(service)) ?? []) {
+    const advice = `the backup lacks its host folder ${path}. Run cell backup --include ${
+      shellText(path)
+    }, or --exclude`;
+    report(context, "backup-incomplete", service, `${service}: ${isFile ? singleFileAdvice(path) : advice}`);
   }
 }
 

@@ -79,7 +79,7 @@ export interface ClusterBackupApi {
   /** Names the deputy, or with null none. A trial only checks that the node could be the deputy of `place`. */
   setBackupDeputy(node: string | null, place: string, isTrial: boolean): Promise<void>; // @remote @idempotent
   /** The host folders that the user has neither included nor excluded, with the services that may write them. */
-  undecidedFolders(): Promise<{ path: string; services: string[] }[]>; // @remote @idempotent
+  undecidedFolders(): Promise<{ path: string; services: string[]; isFile?: boolean }[]>; // @remote @idempotent
   /** Records whether the backup is to have a host folder, or may lack another node's own service. */
   chooseForBackup(pathOrService: string, isIncluded: boolean): Promise<void>; // @remote @idempotent
   /** Leaves the place as it is. */
