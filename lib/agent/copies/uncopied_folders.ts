@@ -18,6 +18,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { isLent } from "../../state/mod.ts";
 import { NO_SECRETS, OwnedBackup } from "./backups.ts";
 import type { DataOptions } from "./data_options.ts";
+import { HostFolder } from "./host_folder.ts";
 import type { BackedUpFolder } from "./owned_data.ts";
 import type { Transfers } from "./transfers.ts";
 
@@ -40,6 +41,7 @@ export interface WantedFolder extends FolderName {
 
 interface OpenFolder extends FolderName {
   readonly backup: OwnedBackup;
+  readonly host: HostFolder | undefined;
   /** Without `storesLastWrites`, the folder is not read again. */
   close(storesLastWrites: boolean): Promise<void>;
 }
@@ -87,6 +89,7 @@ export class UncopiedFolders {
     }
     for (const key of this.#problems.keys()) if (!wanted.has(key)) this.#problems.delete(key);
     return Array.from(wanted, ([key, name]) => {
+      if (this.#open.get(key)?.host?.isOutdated) void this.#close(key, false);
       if (!this.#open.has(key) && !this.#replacements.has(name.service)) this.#tryOpen(name);
       return { ...name, backup: this.#open.get(key)?.backup, problem: this.#problems.get(key) };
     });
@@ -170,11 +173,14 @@ export class UncopiedFolders {
       this.beforeStart(service);
     }
     const folder = hostPath ?? dataDirectory(service);
+    const host = hostPath === undefined ? undefined : new HostFolder(hostPath, metaFolder, () => places().place);
     let last = defaultDataSettings();
     const settings = (): DataSettings => last = (hostPath === undefined && this.settingsOf(service)) || last;
     const pids = (): number[] => local.supervisor.pidsOf(service);
     const capture = openCapture(folder, {
-      exclude: () => [...settings().exclude, LOST_AND_FOUND],
+      exclude: () => [...settings().exclude, ...host?.exclude ?? [], LOST_AND_FOUND],
+      disksFile: join(metaFolder, "inner-disks.json"),
+      isHostFolder: host !== undefined,
       pids,
       mayPause: true,
       onChange() {},
@@ -204,7 +210,7 @@ export class UncopiedFolders {
       ending.abort();
       capture[Symbol.dispose]();
     }
-    return { service, hostPath, backup: opened, close };
+    return { service, hostPath, host, backup: opened, close };
   }
 
   #close(key: string, storesLastWrites: boolean): Promise<void> | undefined {

@@ -1,9 +1,10 @@
-import { conditionFor, unmetCondition } from "../../base/mod.ts";
+import { conditionFor, orElse, unmetCondition } from "../../base/mod.ts";
 import type { BackupPlace, Repository } from "../../data/backup/mod.ts";
 import type { Fleet } from "../../fleet/mod.ts";
 import { type Announcement, announcementOf } from "./announcement.ts";
 import { choiceOf } from "./choices.ts";
 import { eventsBackupName } from "./node_events.ts";
+import { readSettings } from "./settings_file.ts";
 
 /** The dependencies of `ClusterPlaces`. */
 export interface PlacesOptions {
@@ -34,6 +35,12 @@ export class ClusterPlaces {
   /** Whether this node is the backup's writer. */
   get isWriter(): boolean {
     return this.isOn && this.#announced!.node === this.options.fleet.view?.self.id;
+  }
+
+  /** The place of the cluster's backup, in full if this node writes it. */
+  get place(): string | undefined {
+    // The announcement shortens a long path.
+    return orElse(readSettings, undefined)?.place ?? this.#announced?.place;
   }
 
   /** Whether the user wants a host folder in the backup. */

@@ -44,6 +44,10 @@ export interface CaptureOptions {
   readonly mayPause?: boolean;
   /** A folder outside the program's reach, in which the capture leaves its `QuietFiles` for the next agent. */
   readonly metaFolder?: string;
+  /** With `mayPause`, a file that records the disks below the folder, so that the next agent misses one that is away. */
+  readonly disksFile?: string;
+  /** Whether the folder is the user's, in which fewer names are Cell's own. See `PathFilter`. @default false */
+  readonly isHostFolder?: boolean;
   /** Called within about a second of a change. */
   onChange(): void;
   /** Logs the changes that the capture itself makes to databases. */

@@ -1,7 +1,8 @@
 import { fstatSync, readlinkSync } from "node:fs";
 import { CellError, errorCode, MIB, SECOND, tolerating } from "../../base/mod.ts";
 import { decodeName } from "../../host/sys/file_events/mod.ts";
-import { type Change, isCellFile, isInnerPath, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
+import { isLinkIntoPackage } from "../../package/mod.ts";
+import { type Change, isInnerPath, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { copyMarked } from "./copy_marked.ts";
@@ -98,7 +99,7 @@ export class PathCopier {
       yield* this.#copyFile(tracked.track(path));
     } else if (found?.isDirectory()) {
       if (entry?.kind !== "folder") this.#replace({ kind: "folder", path });
-    } else if (found?.isSymbolicLink() && !tracked.folder.at(path, (location) => isCellFile(location, true))) {
+    } else if (found?.isSymbolicLink() && !tracked.folder.at(path, isLinkIntoPackage)) {
       const bytes = tracked.folder.at(
         path,
         (location) => tolerating(["EINVAL"], () => readlinkSync(location, "buffer")),

@@ -1,7 +1,8 @@
 import { readlinkSync, type Stats } from "node:fs";
 import { errorCode } from "../../base/mod.ts";
 import { decodeName, folderEntries, joinPath } from "../../host/sys/file_events/mod.ts";
-import { type FileTable, isCellFile, isWithin, type TableEntry } from "../changes/mod.ts";
+import { isLinkIntoPackage } from "../../package/mod.ts";
+import { type FileTable, isWithin, type TableEntry } from "../changes/mod.ts";
 import { databaseOf, isGone } from "../watch/mod.ts";
 import { stampOf } from "./file_stamp.ts";
 import { MountedDisks } from "./mounted_disks.ts";
@@ -22,8 +23,8 @@ export class SilentChanges {
   /** The paths that the running turn has yet to compare. A folder comes before its contents. */
   #remaining: string[] = [];
 
-  constructor(private readonly tracked: TrackedFolder) {
-    this.disks = new MountedDisks(tracked.folder);
+  constructor(private readonly tracked: TrackedFolder, disksFile: string | undefined) {
+    this.disks = new MountedDisks(tracked.folder, disksFile);
   }
 
   /** Announces the changes among the next paths. `table` describes the copy for which the batch is. */
@@ -91,7 +92,7 @@ export class SilentChanges {
   #isCopied(path: string, found: Stats): boolean {
     const { folder, files, watch } = this.tracked;
     if (watch.filter.ignores(path, found.isDirectory())) return false;
-    if (found.isSymbolicLink()) return folder.at(path, (location) => isCellFile(location, true)) === false;
+    if (found.isSymbolicLink()) return folder.at(path, isLinkIntoPackage) === false;
     return found.isDirectory() || (found.isFile() && !files.get(databaseOf(path) ?? "")?.isDatabase);
   }
 }

@@ -81,13 +81,13 @@ export class TrackedFolder implements FolderContext, Disposable {
     this.log = log;
     this.maySwitchToWal = maySwitchToWal;
     this.pause = mayPause ? new ProgramPause(pids ?? (() => [])) : undefined;
-    this.silentChanges = mayPause ? new SilentChanges(this) : undefined;
+    this.silentChanges = mayPause ? new SilentChanges(this, options.disksFile) : undefined;
     this.quietFiles = new QuietFiles(this, metaFolder);
     this.processes = new ProcessFiles(pids ?? (() => []));
     this.mappable = new MappableFiles(folder.path, this.processes, (path) => this.watch.filter.ignores(path, false));
     this.watch = new FolderWatch(
       folder.path,
-      new PathFilter([...options.exclude()]),
+      new PathFilter([...options.exclude()], options.isHostFolder),
       (path) => {
         this.silentChanges?.disks.beforeListing(path);
         return folder.openFolder(path);
@@ -152,7 +152,7 @@ export class TrackedFolder implements FolderContext, Disposable {
   updateFilter(): boolean {
     const exclude = this.options.exclude();
     if (Bun.deepEquals(exclude, this.watch.filter.exclude)) return false;
-    this.watch.filter = new PathFilter([...exclude]);
+    this.watch.filter = new PathFilter([...exclude], this.options.isHostFolder);
     return true;
   }
 

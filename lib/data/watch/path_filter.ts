@@ -11,6 +11,9 @@ export const CACHE_TAG = "CACHEDIR.TAG";
 const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
 const CELL_FILE_OR_CACHE =
   /(?:^|\/)(?:(?:(?:\.[^/]*)?\.here|\.draft-\d+|__pycache__)(?:\/|$)|\.cache\/)|^\.bun\/install\/cache\//;
+/** In a host folder, Cell creates only a restore's download and drafts, and the spool of a `ChangeQueue`. */
+const HOST_FILE_OR_CACHE =
+  /(?:^|\/)(?:(?:\.(?:restoring|draft|[0-9a-f-]{36})\.here|__pycache__)(?:\/|$)|\.cache\/)|^\.bun\/install\/cache\//;
 /**
  * Matches the database in which a worker stores the events that it has published. It is replicated regardless of the
  * user's `exclude` patterns.
@@ -37,11 +40,12 @@ export class PathFilter {
   #matcher: Ignore | undefined;
   #matches = 0;
 
-  constructor(readonly exclude: readonly string[]) {}
+  /** In a service's folder, all nodes and versions have to agree on the names that are Cell's. A host folder has no copies. */
+  constructor(readonly exclude: readonly string[], private readonly isHostFolder = false) {}
 
   ignores(path: string, isFolder: boolean): boolean {
     const text = isFolder ? `${path}/` : path;
-    if (CELL_FILE_OR_CACHE.test(text)) return true;
+    if ((this.isHostFolder ? HOST_FILE_OR_CACHE : CELL_FILE_OR_CACHE).test(text)) return true;
     for (let end = 0; this.#taggedFolders.size > 0 && (end = path.indexOf("/", end + 1)) > 0;) {
       if (this.#taggedFolders.has(path.slice(0, end))) return true;
     }
