@@ -3,12 +3,21 @@ import { errorCode } from "../../base/mod.ts";
 import { decodeName, folderEntries, joinPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../package/mod.ts";
 import { type FileTable, isWithin, type TableEntry } from "../changes/mod.ts";
-import { databaseOf, isGone } from "../watch/mod.ts";
+import { databaseOf, type FolderWatch, isGone } from "../watch/mod.ts";
 import { stampOf } from "./file_stamp.ts";
+import type { FolderContext } from "./folder_context.ts";
 import { MountedDisks } from "./mounted_disks.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
-import type { TrackedFolder } from "./tracked_folder.ts";
+import type { VanishedLinks } from "./vanished_links.ts";
+
+/** The parts of a `TrackedFolder` that `SilentChanges` uses. */
+interface ComparedFolder extends FolderContext {
+  readonly watch: FolderWatch;
+  readonly vanishedLinks: VanishedLinks;
+  catchUp(): Steps;
+  onSilentNameChange(path: string, isFolder: boolean): void;
+}
 
 /** The number of paths that one batch compares. It bounds the cost of a large folder in which nothing happens. */
 export const COMPARED_PATHS_MAX = 1000;
@@ -23,7 +32,7 @@ export class SilentChanges {
   /** The paths that the running turn has yet to compare. A folder comes before its contents. */
   #remaining: string[] = [];
 
-  constructor(private readonly tracked: TrackedFolder, disksFile: string | undefined) {
+  constructor(private readonly tracked: ComparedFolder, disksFile: string | undefined) {
     this.disks = new MountedDisks(tracked.folder, disksFile);
   }
 
