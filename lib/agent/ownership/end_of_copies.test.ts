@@ -94,10 +94,13 @@ test.each(["ends the drain", "gives the files up"])(
 test("no node stands in for a last owner whose files a power cut has taken", () => {
   const { world, home, follower } = onBrokenTrial();
   follower.killAgent();
+  // The owner waits for the follower to get this write, and syncs its files only after that.
+  home.platter.rows.add("unanswered");
   failTrial(world, home);
   // The record of the failure has to reach the disk, or the trial would begin again after the power cut.
   world.store.isDown = true;
   world.run(1 * SECOND);
+  expect(home.platter.state?.role).toBe("owner");
   home.platter.synced = new Set();
   home.cutPower();
   world.repair();

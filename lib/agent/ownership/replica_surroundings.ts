@@ -39,8 +39,8 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       const isSentAway = !view.mayRunOn(service, view.selfId) && view.mayRunOn(service, chosen.id);
       return chosen === target || isSentAway ? chosen.id : undefined;
     },
-    hasLaterOwner: (epoch) =>
-      otherCopies(service, placement()).some((copy) => copy.state === "owner" && copy.epoch > epoch),
+    reportedEpoch: () =>
+      Math.max(0, ...otherCopies(service, placement()).map(({ state, epoch }) => state === "owner" ? epoch : 0)),
     hasCopyElsewhere: () =>
       otherCopies(service, placement()).some(({ epoch, state }) => epoch > 0 && state !== "detached"),
     leaseState: () => leases.leaseState(service),

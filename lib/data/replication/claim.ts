@@ -3,6 +3,7 @@
  * only while the node is not acting as the owner. All pass on the errors of the store and the disk.
  */
 import { CellError } from "../../base/mod.ts";
+import type { ClaimBasis } from "./core/mod.ts";
 import {
   type CopyState,
   firstRecord,
@@ -11,7 +12,6 @@ import {
   isReserved,
   NO_STORE,
   type OwnerRecord,
-  type Reservation,
   resumed,
   type StoredRecord,
   takenOver,
@@ -33,10 +33,23 @@ export interface Claim {
   readonly unusedEpoch?: number | undefined;
 }
 
-/**
- * Claims ownership by raising the epoch, or by making this node's files the initial data. `whyNoOwner` must allow it.
- */
-export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<Claim> {
+/** Returns the record of this node's next epoch as the owner. Only a claim on the store's record writes to the store. */
+export async function beginEpoch(ports: ReplicaPorts, basis: ClaimBasis): Promise<Claim> {
+  switch (basis.kind) {
+    case "record":
+      return await claim(ports, basis.stored);
+    case "reservation":
+      return { record: onThisNode(ports, resumed(basis.reservation.record)), revision: 0 };
+    case "takeover": {
+      const state = ports.disk.state!;
+      const record = firstRecord(NO_STORE, { ...state, epoch: state.epoch + 1 }, ports.nodeId());
+      return { record, revision: undefined };
+    }
+  }
+}
+
+/** Claims ownership by raising the epoch, or by making this node's files the initial data. `whyNoOwner` must allow it. */
+async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<Claim> {
   const { disk, nodeId } = ports;
   if (stored.record !== undefined && stored.record.phase !== "detached") {
     const { id, epoch } = disk.state!;
@@ -65,19 +78,6 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
   await disk.save(state);
   const epoch = firstEpoch(ports, stored.record?.epoch ?? 0);
   return await swap(ports, stored, firstRecord(stored.store, { ...state, history: epoch, epoch }, nodeId()));
-}
-
-/**
- * Returns an ownership record for this node after `cell data takeover`, without writing it to the Raft store. It is
- * used while the store is unavailable.
- */
-export function forcedClaim({ disk: { state }, nodeId }: ReplicaPorts): Claim {
-  return { record: firstRecord(NO_STORE, { ...state!, epoch: state!.epoch + 1 }, nodeId()), revision: undefined };
-}
-
-/** Begins the next epoch of reserved data, without the store. */
-export function reservedClaim(ports: ReplicaPorts, { record }: Reservation): Claim {
-  return { record: onThisNode(ports, resumed(record)), revision: 0 };
 }
 
 /** Returns the state of this node's copy as the owner. */

@@ -20,7 +20,12 @@ export class CopyCheck {
     this.#checkedAtMs = ports.clock.steadyMs();
   }
 
-  async runIfDue(): Promise<void> {
+  run(occasion: "daily" | "silent owner" | "takeover"): Promise<void> {
+    if (occasion === "daily") return this.#runIfDue();
+    return occasion === "takeover" ? this.#runForTakeover() : this.#runEarly();
+  }
+
+  async #runIfDue(): Promise<void> {
     if (this.ports.clock.steadyMs() - this.#checkedAtMs > ROUTINE_MS) {
       // A takeover waits for this check too.
       await this.ports.disk.verify(false, () => Number.isFinite(this.follower.silentSinceMs) ? "urgent" : "thorough");
@@ -29,7 +34,7 @@ export class CopyCheck {
   }
 
   /** Runs once in each silence of the owner, and ends when an owner is heard. */
-  async runEarly(): Promise<void> {
+  async #runEarly(): Promise<void> {
     const { follower, follower: { silentSinceMs }, ports: { disk, clock } } = this;
     if (silentSinceMs === undefined || silentSinceMs === this.#early?.silentSinceMs) return;
     const early = this.#early = { silentSinceMs, validUntilMs: -Infinity };
@@ -37,7 +42,7 @@ export class CopyCheck {
     early.validUntilMs = clock.steadyMs() + EARLY_VALID_MS;
   }
 
-  async runForTakeover(): Promise<void> {
+  async #runForTakeover(): Promise<void> {
     const early = this.#early?.silentSinceMs === this.follower.silentSinceMs ? this.#early : undefined;
     if (early !== undefined && this.ports.clock.steadyMs() <= early.validUntilMs) return;
     await this.ports.disk.verify(true, () => this.follower.isInSync ? "thorough" : "urgent");

@@ -14,7 +14,7 @@
  * it, and for a lost copy until the owner has removed it. While the outcome of a swap is unknown, writes wait for the
  * copies of both sets.
  *
- * **Only an in-sync copy takes over** (`replica.ts`). It first stops accepting batches, so the old owner can confirm
+ * **Only an in-sync copy takes over** (`core/`). It first stops accepting batches, so the old owner can confirm
  * nothing more. Then it raises the epoch. The lease keeps the old owner from answering reads.
  *
  * **Data is *reserved* for its owner while no other node is to take over** (`reservation.ts`): with manual failover,

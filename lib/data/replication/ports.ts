@@ -127,11 +127,6 @@ export interface CopyDisk {
   discard(keepsFiles: boolean): Promise<void>;
 }
 
-/**
- * Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more.
- */
-export type Placement = "chosen" | "elsewhere" | "unused";
-
 /** The dependencies of a `Replica`. */
 export interface ReplicaPorts extends ReplicaSurroundings {
   readonly clock: Clock;

@@ -1,103 +1,79 @@
 import { CellError, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { CopyHint, Exemption } from "../../fleet/core/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
-import {
-  type Claim,
-  claim,
-  force,
-  forcedClaim,
-  ownerState,
-  recordDetachment,
-  recordTakeover,
-  reservedClaim,
-} from "./claim.ts";
+import { beginEpoch, force, ownerState, recordDetachment, recordTakeover } from "./claim.ts";
 import { CopyCheck } from "./copy_check.ts";
 import { hintOf } from "./copy_hint.ts";
 import { SYNC_MS_MAX } from "./copy_link.ts";
+import { type ClaimBasis, type Effect, type Facts, type Placement, ReplicaCore } from "./core/mod.ts";
 import { dropExemption, retireIfReset } from "./disk_reset.ts";
 import { Follower } from "./follower.ts";
-import { FullDiskWatch } from "./full_disk.ts";
 import { discardIfSurplus, release } from "./give_up.ts";
-import { LaterOwner } from "./later_owner.ts";
 import { notOwner, Owner } from "./owner.ts";
-import { type CopyState, isReserved, RESET_PROBLEM, type StoredRecord, whyNoOwner } from "./owner_record.ts";
-import type { Placement, ReplicaPorts } from "./ports.ts";
+import { type CopyState, isReserved, type OwnerRecord, type StoredRecord } from "./owner_record.ts";
+import type { ReplicaPorts } from "./ports.ts";
 import { RecentBatches } from "./recent_batches.ts";
-import { exemptionOf, isFromEarlierMembership, isStillReserved, reservationOf } from "./reservation.ts";
+import { exemptionOf, isFromEarlierMembership, reservationOf } from "./reservation.ts";
 import { beginLog } from "./sent_log.ts";
 
-/**
- * The intervals of the replica's control loop. The first applies on the node chosen to run the service, the second on
- * other nodes, and the third once the service was removed.
- */
-const CHOSEN_STEP_MS = 250 * MS;
-const STEP_MS = 2 * SECOND;
-const UNUSED_STEP_MS = 15 * SECOND;
+/** The pause between two turns. */
+const REST_MS: Record<Placement, number> = { chosen: 250 * MS, elsewhere: 2 * SECOND, unused: 15 * SECOND };
+/** How often an owner looks at the facts that do not wake it, such as a full disk. */
+const OWNER_POLL_MS = 2 * SECOND;
 const PROCESS_POLL_MS = 10 * MS;
 /** The timeout for sending a whole folder. */
 const TRANSFER_MS_MAX = 1 * HOUR;
 /** How long a write waits after an agent restart, while the agent reaches the store and reads the folder. */
 const RESUME_MS_MAX = 5 * MINUTE;
 
-/**
- * Manages one service's data on one node. Placement chooses a node through gossip. This class then asks the store
- * whether that node may own the data, and only then requests the lease. A single loop makes all role changes.
- */
+/** One service's data on one node. It drives a `ReplicaCore`, which makes all decisions about the copy's role. */
 export class Replica {
   readonly follower: Follower;
   owner: Owner | undefined;
-  wantsLease: boolean;
-  /** Whether the service may run on this node. */
-  mayRun: boolean;
-  /** The last known reason why this node's copy of the data may not become the owner; undefined if none is known. */
-  problem: string | undefined;
-  /** The id of the copy that `problem` applies to. A new or damaged copy has a different id. */
-  #judgedId: string | undefined;
-  /** The store's last answer; undefined after a failed step. */
-  #stored: StoredRecord | undefined;
-  /** The fencing token that this node had when it last asked the store while another node was chosen. */
-  #askedWithFence: number | undefined;
-  #placement: Placement;
-  /** Whether this node was interrupted as the owner, so that its folder may have lost writes that were not synced. */
-  #hasCrashed: boolean;
-  /**
-   * The fencing token of a worker that survived the agent's restart. It is kept for as long as this node may resume
-   * ownership and confirm that worker's writes.
-   */
-  #resumedFence: number | undefined;
-  #isVerified = false;
+  readonly #core: ReplicaCore;
+  /** The result of `ReplicaPorts.onOwner`. */
+  #onOwnerEnd: (() => Promise<void>) | undefined;
   readonly #check: CopyCheck;
-  readonly #laterOwner: LaterOwner;
   readonly #batches = new RecentBatches();
   /** Pending work on the data folder, such as a restore. It runs once this node has stopped acting as the owner. */
   #task: (() => Promise<void>) | undefined;
-  readonly #fullDisk: FullDiskWatch;
   #isClosed = false;
   readonly #woken = new Notifier();
   readonly #stepped = new Notifier();
 
   /** `isResumed` means that the previous agent's worker still runs, so the machine has not crashed. */
   constructor(private readonly ports: ReplicaPorts, isResumed: boolean) {
-    const wasOwner = ports.disk.state?.role === "owner";
-    this.wantsLease = this.mayRun = wasOwner && isResumed;
-    this.#resumedFence = this.mayRun ? ports.disk.state!.fence : undefined;
-    this.#placement = this.mayRun ? "chosen" : "elsewhere";
-    this.#judgedId = ports.disk.state?.id;
-    this.#hasCrashed = wasOwner && !isResumed;
-    this.#laterOwner = new LaterOwner(ports);
-    this.#fullDisk = new FullDiskWatch(ports);
+    this.#core = new ReplicaCore(ports.disk.state, isResumed);
     this.follower = new Follower(ports, () => this.owner?.onLaterEpoch(), () => this.wake());
     this.#check = new CopyCheck(ports, this.follower);
   }
 
+  get wantsLease(): boolean {
+    return this.#core.status.wantsLease;
+  }
+
+  /** Whether the service may run on this node. */
+  get mayRun(): boolean {
+    return this.#core.status.mayRun;
+  }
+
+  /** The last known reason why this node's copy may not become the owner. */
+  get problem(): string | undefined {
+    return this.#core.status.problem;
+  }
+
   /** Whether placement has chosen this node, and its copy is not verified yet. */
   get isPreparing(): boolean {
-    return this.#placement === "chosen" && !this.#isVerified;
+    return this.#core.status.isChosen && !this.#core.status.isVerified;
   }
 
   /** See `exemptionOf`. It ends when this node learns of a later owner. */
   get exemption(): Exemption | undefined {
-    return this.owner?.isSuperseded || this.#laterOwner.isKnown ? undefined : exemptionOf(this.ports);
+    const { ports } = this;
+    const exemption = this.owner?.isSuperseded ? undefined : exemptionOf(ports);
+    const isOver = exemption &&
+      this.#core.status.hasLaterOwner({ copy: ports.disk.state, reportedEpoch: ports.reportedEpoch() });
+    return isOver ? undefined : exemption;
   }
 
   /**
@@ -105,24 +81,20 @@ export class Replica {
    * agent still needs an owner for its last writes.
    */
   get mustStay(): boolean {
-    if (this.owner === undefined) return this.#isResuming || reservationOf(this.ports.disk) !== undefined;
+    if (this.owner === undefined) return this.#core.status.isResuming || reservationOf(this.ports.disk) !== undefined;
     return isReserved(this.owner.record) && !this.owner.mayHandOver;
   }
 
   /** Whether the store's last answer names this copy as the owner, so that no other copy had taken over by then. */
   get isLastOwner(): boolean {
-    const record = this.#stored?.record;
-    const { state } = this.ports.disk;
-    if (record === undefined || state === undefined || record.store !== this.#stored?.store) return false;
-    return record.owner === state.id && record.epoch >= state.epoch;
+    const [record, copy] = [this.#lastRecord, this.ports.disk.state];
+    return copy !== undefined && record?.owner === copy.id && record.epoch >= copy.epoch;
   }
 
   /** Whether the store's last answer names a later owner than this copy has known. */
   get isOvertaken(): boolean {
-    const record = this.#stored?.record;
-    const { state } = this.ports.disk;
-    if (record === undefined || state === undefined || record.store !== this.#stored?.store) return false;
-    return record.owner !== state.id && record.epoch > state.epoch;
+    const [record, copy] = [this.#lastRecord, this.ports.disk.state];
+    return record !== undefined && copy !== undefined && record.owner !== copy.id && record.epoch > copy.epoch;
   }
 
   /**
@@ -132,12 +104,13 @@ export class Replica {
   get mustAskStore(): boolean {
     const { disk, leaseState, fence } = this.ports;
     if (disk.state?.role !== "released" || leaseState() === "none" || fence() === undefined) return false;
-    return this.#stored === undefined || this.#askedWithFence !== fence();
+    return this.#core.status.stored === undefined || this.#core.status.askedWithFence !== fence();
   }
 
   get hint(): CopyHint | undefined {
-    const { follower, problem, ports: { disk: { state } } } = this;
-    return state && hintOf(state, { follower, problem, isFull: this.#fullDisk.isFull, judgedId: this.#judgedId });
+    const { follower, ports: { disk: { state } } } = this;
+    const { problem, judgedId, fullDisk: { isFull } } = this.#core.status;
+    return state && hintOf(state, { follower, problem, isFull, judgedId });
   }
 
   /** Runs until `close`. Never throws. */
@@ -145,31 +118,23 @@ export class Replica {
     for (let failure = ""; !this.#isClosed;) {
       const seen = this.#woken.count;
       try {
-        await this.#step();
+        if (await this.#runTurn() === "next turn") continue;
         failure = "";
       } catch (error) {
         const { code, message } = toCellError(error);
-        this.#stored = undefined;
-        // An unreachable store is not a fault of this copy, and the lease's renewal reports it.
-        if (code === "UNAVAILABLE" || code === "ABORTED") this.wantsLease = this.#placement === "chosen";
-        else {
-          this.problem = message;
-          this.wantsLease = false;
-          this.mayRun = false;
-          if (message !== failure) this.ports.log(`error: its copy: ${failure = message}`);
-        }
+        // The lease's renewal reports an unreachable store.
+        const problem = code === "UNAVAILABLE" || code === "ABORTED" ? undefined : message;
+        this.#core.onFailure(problem);
+        if (problem !== undefined && problem !== failure) this.ports.log(`error: its copy: ${failure = problem}`);
       }
       this.#publish();
-      const pauseMs = { chosen: CHOSEN_STEP_MS, elsewhere: STEP_MS, unused: UNUSED_STEP_MS }[this.#placement];
-      await this.ports.clock.wait(pauseMs, this.#woken, seen);
+      await this.ports.clock.wait(REST_MS[this.#core.status.placement], this.#woken, seen);
     }
   }
 
   place(placement: Placement): void {
-    if (placement === this.#placement) return;
-    this.#placement = placement;
-    this.#isVerified = false;
-    if (placement !== "chosen") this.mayRun = false;
+    if (placement === this.#core.status.placement) return;
+    this.#core.place(placement);
     this.wake();
   }
 
@@ -183,7 +148,8 @@ export class Replica {
    * owner again.
    */
   async sync(fence: number): Promise<WriteCoverage> {
-    if (this.owner === undefined) await this.#until(() => this.owner !== undefined || !this.#isResuming, RESUME_MS_MAX);
+    const isDecided = (): boolean => this.owner !== undefined || !this.#core.status.isResuming;
+    if (this.owner === undefined) await this.#until(isDecided, RESUME_MS_MAX);
     if (this.owner?.header.fence !== fence) throw notOwner();
     const { owner } = this;
     await owner.sync();
@@ -198,10 +164,10 @@ export class Replica {
       if (disk.state?.role !== "released" || disk.state.epoch !== epoch) throw notOwner();
       // Mark the copy as crashed while `work` changes its files. If the work is interrupted, the node then recovers the
       // data from another copy, if there is one.
-      this.#hasCrashed = true;
+      this.#core.status.hasCrashed = true;
       await disk.save({ ...disk.state, role: "owner" });
       await work();
-      this.#hasCrashed = false;
+      this.#core.status.hasCrashed = false;
     });
     await this.#until(() => this.owner !== undefined, SYNC_MS_MAX);
     if (this.owner?.header.startChecksum !== "") throw notOwner();
@@ -214,10 +180,12 @@ export class Replica {
    */
   takeOver(known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
     return this.#withoutOwner(async () => {
-      await this.#giveLeaseBack();
+      this.#core.status.standDown();
+      this.#publish();
+      await this.#pollUntil(this.ports.isLeaseIdle);
       await force(this.ports, known);
-      this.#hasCrashed = false;
-      this.problem = undefined;
+      this.#core.status.hasCrashed = false;
+      this.#core.status.problem = undefined;
     });
   }
 
@@ -235,195 +203,104 @@ export class Replica {
     this.wake();
   }
 
-  /** Whether the previous agent's worker still runs, and waits for this node to own the data again. */
-  get #isResuming(): boolean {
-    return this.#resumedFence !== undefined && this.#placement === "chosen" && this.wantsLease;
+  /** The record of the store's last answer, unless that store was restored since the record was written. */
+  get #lastRecord(): OwnerRecord | undefined {
+    const { stored } = this.#core.status;
+    return stored?.record?.store === stored?.store ? stored?.record : undefined;
   }
 
-  async #step(): Promise<void> {
-    const { disk } = this.ports;
-    this.#fullDisk.check();
-    if (!this.#isResuming || !this.ports.isRunning()) this.#resumedFence = undefined;
-    if (this.#task !== undefined) await this.#runTask(this.#task);
-    if (this.#laterOwner.isKnown || isFromEarlierMembership(this.ports)) await this.#endExemption();
-    if (disk.state?.isForced && disk.isIntact()) return await this.#stepForced();
-    if (disk.state?.isReset) this.problem = RESET_PROBLEM;
-    if (this.#placement !== "chosen") {
-      this.wantsLease = false;
-      await this.#check.runIfDue();
-      return await this.#stepUnchosen();
+  async #runTurn(): Promise<"rest" | "next turn"> {
+    using turn = new DisposableStack();
+    for (let answer: StoredRecord | undefined;;) {
+      const seen = this.#woken.count;
+      const effect = this.#core.step(this.#facts(), answer);
+      if (typeof effect === "string") return effect;
+      this.#publish();
+      answer = await this.#perform(effect, turn, seen) ?? undefined;
     }
-    if (!this.#isVerified) await this.#check.runForTakeover();
-    this.#isVerified = true;
-    if (reservationOf(disk) !== undefined) return await this.#stepReserved();
-    const first = await this.ports.store.read();
-    // A full disk may have no room for the permit. The last owner would then keep the others waiting for ever.
-    if (first.record !== undefined && this.ports.fence() === undefined) this.#fullDisk.beginsHandOver(first.record);
-    this.wantsLease = this.#mayOwn(first);
-    const fence = this.#fenceToOwn();
-    if (fence === undefined) return;
-    using _paused = await this.follower.pause();
-    // Read the ownership record from the store again, because this node's copy of the data could still change until the
-    // follower was paused.
-    const stored = await this.ports.store.read();
-    if (!this.#mayOwn(stored) || await retireIfReset(this.ports, stored)) return;
-    // `retireIfReset` reads the copy's position, which gives a damaged copy a new id.
-    if (!this.#mayOwn(stored)) return;
-    await this.#own(await claim(this.ports, stored), fence);
   }
 
-  async #stepUnchosen(): Promise<void> {
-    const { disk, store } = this.ports;
-    if (disk.state === undefined) return;
-    if (this.follower.isInSync) {
-      this.problem = undefined;
-      this.#judgedId = disk.state.id;
-      return;
-    }
-    const fence = this.ports.fence();
-    const stored = await store.read();
-    this.#askedWithFence = fence;
-    this.#mayOwn(stored);
-    if (disk.state.role === "detached") {
-      return this.#placement === "unused" ? await recordDetachment(this.ports, stored) : undefined;
-    }
-    await discardIfSurplus(this.ports, this.follower, stored);
-    if (this.problem === undefined && stored.record?.phase === "owned") await this.#check.runEarly();
+  #facts(): Facts {
+    const { ports, ports: { disk } } = this;
+    return {
+      nowMs: ports.clock.steadyMs(),
+      settings: ports.settings(),
+      copy: disk.state,
+      reservation: reservationOf(disk),
+      isIntact: disk.isIntact(),
+      isDiskFull: ports.isDiskFull(),
+      isFollowerInSync: this.follower.isInSync,
+      isFromEarlierMembership: isFromEarlierMembership(ports),
+      fence: ports.fence(),
+      isRunning: ports.isRunning(),
+      reportedEpoch: ports.reportedEpoch(),
+      hasCopyElsewhere: ports.hasCopyElsewhere(),
+      hasTask: this.#task !== undefined,
+      isClosed: this.#isClosed,
+      owner: this.owner,
+      isAble: (node) => ports.hasLiveCopy(node) && ports.mayRunOn(node),
+    };
   }
 
-  /**
-   * Runs one step of the control loop after `cell data takeover` has forced this node to own the data. The node works
-   * without the Raft store and a lease until the store answers, and then uses both again.
-   */
-  async #stepForced(): Promise<void> {
-    using _paused = await this.follower.pause();
-    if (!this.ports.disk.state?.isForced) return;
-    const stored = this.mayRun ? undefined : await this.ports.store.read().catch(() => undefined);
-    this.problem = undefined;
-    this.#isVerified = true;
-    if (stored !== undefined) {
-      await this.#giveLeaseBack();
-      return await recordTakeover(this.ports, stored);
-    }
-    this.wantsLease = this.#placement === "chosen";
-    const fence = this.#fenceToOwn();
-    if (fence !== undefined) await this.#own(forcedClaim(this.ports), fence);
-  }
-
-  /** Owns reserved data, unless gossip or the store knows of a takeover. A silent store does not keep it from that. */
-  async #stepReserved(): Promise<void> {
+  /** `turn` holds what lasts until the turn ends. `seen` counts the wake-ups from before the core's step. */
+  async #perform(effect: Effect, turn: DisposableStack, seen: number): Promise<StoredRecord | void> {
     const { ports } = this;
-    this.problem = undefined;
-    this.wantsLease = this.#placement === "chosen";
-    this.#publish();
-    // Look for a takeover even if this node cannot own yet, because it would keep the lease from the new owner.
-    // Reserved data starts without the store, so an error counts as no answer.
-    const stored = this.mayRun ? undefined : await ports.store.read().catch(() => undefined);
-    using _paused = await this.follower.pause();
-    const reservation = reservationOf(ports.disk);
-    if (reservation === undefined) return;
-    const { record } = reservation;
-    const fence = this.#fenceToOwn();
-    if (this.#laterOwner.checkReports(record.epoch)) return;
-    if (stored !== undefined && !isStillReserved(stored, record)) return await this.#endExemption();
-    if (fence === undefined || (!this.mayRun && await retireIfReset(ports, stored))) return;
-    await this.#own(reservedClaim(ports, reservation), fence);
-  }
-
-  async #endExemption(): Promise<void> {
-    const { disk } = this.ports;
-    using _paused = await this.follower.pause();
-    if (!(disk.state?.isForced || disk.state?.reservation) || !disk.isIntact()) return;
-    this.wantsLease = this.mayRun = false;
-    await dropExemption(this.ports);
-    await this.#giveLeaseBack();
-  }
-
-  #mayOwn(stored: StoredRecord): boolean {
-    const { state } = this.ports.disk;
-    this.#judgedId = state?.id;
-    this.#stored = stored;
-    if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
-      this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
-    } else if (this.#laterOwner.isKnown) this.problem = "another node has taken the data over";
-    else if (this.#fullDisk.isHandingOver(stored.record)) this.problem = "its disk is full";
-    else if (state === undefined && stored.record === undefined && this.ports.hasCopyElsewhere()) {
-      this.problem = "other nodes have copies of its data, of which the store has no record";
-    } else {
-      const hasCrashed = this.#hasCrashed && state?.role === "owner";
-      this.problem = whyNoOwner(stored, this.ports.disk.isIntact() ? state : undefined, hasCrashed);
+    switch (effect.kind) {
+      case "read":
+        return await (effect.isOptional ? ports.store.read().catch(() => undefined) : ports.store.read());
+      case "pause follower":
+        return void turn.use(await this.follower.pause());
+      case "run task":
+        await this.#task!();
+        return this.#task = undefined;
+      case "check files":
+        return await this.#check.run(effect.occasion);
+      case "retire if reset":
+        return void await retireIfReset(ports, effect.stored);
+      case "discard if surplus":
+        return await discardIfSurplus(ports, this.follower, effect.stored);
+      case "record detachment":
+        return await recordDetachment(ports, effect.stored);
+      case "record takeover":
+        return await recordTakeover(ports, effect.stored);
+      case "drop exemption":
+        return await dropExemption(ports);
+      case "await idle lease":
+        return await this.#pollUntil(ports.isLeaseIdle);
+      case "claim":
+        return await this.#claim(effect.basis, effect.fence, turn);
+      case "wait":
+        return await ports.clock.wait(OWNER_POLL_MS, this.#woken, seen);
+      case "release":
+        if (effect.cause === "later owner") this.owner!.onLaterEpoch();
+        if (effect.cause === "full disk") ports.log("this node's disk is full, so another node takes over");
+        await this.#pollUntil(() => !ports.isRunning());
+        if (await release(this.owner!, this.#onOwnerEnd!) && !this.#task) await this.owner!.markReleased();
+        return;
+      case "abandon":
+        return await this.#onOwnerEnd!();
     }
-    return this.problem === undefined && this.#placement === "chosen";
   }
 
-  /**
-   * Returns the lease's fencing token if this node is ready to claim the data, or else undefined. A running process of
-   * the service has to exit first, unless it was adopted after an agent restart.
-   */
-  #fenceToOwn(): number | undefined {
-    this.#publish();
-    const fence = this.wantsLease ? this.ports.fence() : undefined;
-    this.mayRun &&= fence !== undefined;
-    // After a late renewal of the lease, the node briefly has no fencing token. Getting the same token again proves
-    // that no other node had the lease.
-    const isResumed = this.mayRun || (this.#isResuming && fence === this.#resumedFence);
-    return this.ports.settings() !== undefined && (isResumed || !this.ports.isRunning()) ? fence : undefined;
-  }
-
-  /** Acts as the data's owner for as long as this node is chosen to run the service and has the token `fence`. */
-  async #own(claimed: Claim, fence: number): Promise<void> {
-    const { ports, ports: { disk, clock } } = this;
-    const { epoch } = claimed.record;
-    const isForced = claimed.revision === undefined;
+  async #claim(basis: ClaimBasis, fence: number, turn: DisposableStack): Promise<void> {
+    const { ports } = this;
+    const claimed = await beginEpoch(ports, basis);
     await beginLog(ports, claimed);
-    const opened = await disk.own(ownerState(ports, claimed, fence), () => this.owner?.nextTicket());
-    using capture = opened.capture;
+    const opened = await ports.disk.own(ownerState(ports, claimed, fence), () => this.owner?.nextTicket());
+    const capture = turn.use(opened.capture);
     const owner = this.owner = new Owner(ports, capture, claimed, opened.checksum, this.#batches, () => this.wake());
-    try {
-      this.#resumedFence = undefined;
-      this.#fullDisk.reset();
-      const onEnd = ports.onOwner(capture, claimed.record);
-      ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
-      this.mayRun = this.#placement === "chosen";
-      this.#hasCrashed = false;
-      for (;;) {
-        if (this.exemption !== undefined && this.#laterOwner.checkReports(epoch)) owner.onLaterEpoch();
-        this.#publish();
-        const seen = this.#woken.count;
-        if (
-          !this.mayRun || this.#isClosed || this.#task || owner.isSuperseded || ports.fence() !== fence ||
-          owner.needsRestart || !disk.isIntact()
-        ) break;
-        if (this.#fullDisk.beginsHandOver(owner.record)) {
-          this.problem = "its disk is full";
-          ports.log("this node's disk is full, so another node takes over");
-          break;
-        }
-        if (isForced && await ports.store.read().then(() => true, () => false)) break;
-        await clock.wait(STEP_MS, this.#woken, seen);
-      }
-      await (this.#isClosed ? onEnd() : this.#release(owner, onEnd));
-    } finally {
+    turn.defer(() => {
       owner.close();
-      if (owner.isSuperseded) this.#laterOwner.note(epoch);
       this.owner = undefined;
-      this.mayRun = false;
+      this.#core.onOwnerClosed(claimed.record.epoch, owner.isSuperseded);
       this.wake();
-    }
+    });
+    this.#onOwnerEnd = ports.onOwner(capture, claimed.record);
+    ports.log(`this node owns its data${basis.kind === "takeover" ? ", without the store" : ""}`);
   }
 
-  async #release(owner: Owner, onEnd: () => Promise<void>): Promise<void> {
-    this.mayRun = false;
-    this.#publish();
-    while (this.ports.isRunning()) await this.ports.clock.wait(PROCESS_POLL_MS, this.#woken, this.#woken.count);
-    const isSynced = await release(owner, onEnd);
-    if (isSynced && this.#task === undefined) await owner.markReleased();
-  }
-
-  async #giveLeaseBack(): Promise<void> {
-    this.wantsLease = this.mayRun = false;
-    this.#publish();
-    while (!this.ports.isLeaseIdle()) await this.ports.clock.wait(PROCESS_POLL_MS, this.#woken, this.#woken.count);
+  async #pollUntil(holds: () => boolean): Promise<void> {
+    while (!holds()) await this.ports.clock.wait(PROCESS_POLL_MS, this.#woken, this.#woken.count);
   }
 
   #withoutOwner(work: () => Promise<void>): Promise<void> {
@@ -432,12 +309,6 @@ export class Replica {
       this.#task = () => work().then(resolve, reject);
       this.wake();
     });
-  }
-
-  async #runTask(task: () => Promise<void>): Promise<void> {
-    using _paused = await this.follower.pause();
-    await task();
-    this.#task = undefined;
   }
 
   async #until(holds: () => boolean, timeoutMs: number): Promise<void> {

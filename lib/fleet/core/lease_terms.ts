@@ -32,8 +32,8 @@ export interface ReplicaSurroundings {
   reservationCause(settings: ReservationSettings, isOnlyCopy: boolean): ReservationCause | undefined;
   /** The node to which a move, a drain or a new condition sends the service, once placement has chosen it. */
   successor(): string | undefined;
-  /** Whether another node reports that it owns the data in an epoch after `epoch`. */
-  hasLaterOwner(epoch: number): boolean;
+  /** The highest epoch in which another node reports that it owns the data; 0 if none does. */
+  reportedEpoch(): number;
   /** Whether another node, alive or not, has last reported a copy. */
   hasCopyElsewhere(): boolean;
   /** Returns the fencing token, or undefined if this node neither holds the lease nor is exempt from it. */

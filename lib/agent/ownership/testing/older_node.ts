@@ -11,7 +11,7 @@ export function asOlder(ports: ReplicaPorts, platter: Platter): ReplicaPorts {
   return {
     ...ports,
     reservationCause: () => undefined,
-    hasLaterOwner: () => false,
+    reportedEpoch: () => 0,
     store: {
       async read() {
         const { record, ...stored } = await ports.store.read();

@@ -157,7 +157,7 @@ export class SimulatedNode {
       // The simulation in `lib/agent/ownership` covers reservations, which need the real lease and placement.
       reservationCause: () => undefined,
       successor: () => undefined,
-      hasLaterOwner: () => false,
+      reportedEpoch: () => 0,
       leaseState: () => this.#fence === undefined ? "none" : "enforced",
       hasCopyElsewhere: () => world.nodes.some((node) => node !== this && node.platter.state?.role === "follower"),
       isLeaseIdle: () => this.#permit === undefined,
