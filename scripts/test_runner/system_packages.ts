@@ -42,6 +42,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "rustfmt": ["rustfmt"],
   "skopeo": ["skopeo"],
   "slirp4netns": ["slirp4netns"],
+  "spin": ["spin"],
   "sqlite3": ["sqlite3"],
   "systemd": ["systemd-analyze"],
   "umoci": ["umoci"],
