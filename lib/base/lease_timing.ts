@@ -3,9 +3,9 @@ import { MS, SECOND } from "./unit_constants.ts";
 
 /** The prefix of all keys that agents write in the store: their leases, and their records of data and schedules. */
 export const AGENT_KEY_PREFIX = "cell/exactly-one/";
-/** The length of a lease, unless `failover_after` shortens it. */
+/** The longest lease. A service gets it unless a copy of its data could take over. */
 export const LEASE_MS: number = 15 * SECOND;
-/** The shortest `failover_after`. The worker of a shorter lease would not outlast an election in the store. */
+/** The shortest lease, which data on a steady machine gets. The worker of a shorter one would not outlast an election in the store. */
 export const LEASE_MS_MIN: number = 5 * SECOND;
 
 /** The times of one lease. A name with "before" counts back from the end of the worker's permit. */

@@ -63,10 +63,10 @@ export function failoverAfterCondition(leaseMs: number): string {
   return FAILOVER_AFTER + Math.round(leaseMs);
 }
 
-/** Returns the length of the lease that a service with these conditions asks for. */
-export function leaseMsIn(conditions: readonly string[]): number {
+/** Returns the `failover_after` of a service with these conditions; undefined if it has none. */
+export function failoverAfterIn(conditions: readonly string[]): number | undefined {
   const leaseMs = Number(conditions.find((one) => one.startsWith(FAILOVER_AFTER))?.slice(FAILOVER_AFTER.length));
-  return leaseMs >= LEASE_MS_MIN && leaseMs < LEASE_MS ? leaseMs : LEASE_MS;
+  return leaseMs >= LEASE_MS_MIN && leaseMs <= LEASE_MS ? leaseMs : undefined;
 }
 
 /** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */

@@ -42,8 +42,8 @@
  *     a release without sandbox   `predatesSandbox`  runs as it was deployed host/sandbox/choose_sandbox.ts
  *
  * **All other formats have had one version.** Each file has its number.
- * - The cluster: `cluster.json`, `coordinate.json`, the roots, `exactly-one.json`, `fleet.records` and its extensions,
- *   sealed secrets.
+ * - The cluster: `cluster.json`, `coordinate.json`, the roots, `exactly-one.json`, `lease.json`, `fleet.records` and its
+ *   extensions, sealed secrets.
  * - The store: its log, commands and snapshots.
  * - Data: a copy's state, journal and log of sent positions, the backup's lag, hung disks, `restored-data.json`.
  * - The cluster's backup: its place with the deputy's states and the earlier keys, `backup.json`, `backup-deputy.json`,

@@ -1,6 +1,6 @@
-import { CellError, holdsWithin, type LeaseTiming, leaseTiming, MS, SECOND } from "../base/mod.ts";
-import { ENDLESS_MS, PermitFile } from "../host/home/mod.ts";
-import { bootMs, dieAt } from "../host/sys/mod.ts";
+import { CellError, holdsWithin, leaseTiming, MS, SECOND } from "../base/mod.ts";
+import { ENDLESS_MS, type Permit, PermitFile } from "../host/home/mod.ts";
+import { bootMs, dieAt, killTimerId } from "../host/sys/mod.ts";
 
 /** How often the worker tries the permit's lock while it waits for the previous worker to exit. */
 const WAIT_MS = 20 * MS;
@@ -9,6 +9,8 @@ const WAIT_MS = 20 * MS;
 export interface EnforceLeaseOptions {
   readonly service: string;
   readonly fence: number;
+  /** Whether the service's code runs in this process, and so may block its event loop. */
+  readonly mayBlock: boolean;
   /** Whether the worker has been asked to stop. */
   isEnding(): boolean;
   /** Called at each poll once the lease is about to expire and the worker is about to be killed. */
@@ -26,24 +28,36 @@ export interface EnforceLeaseOptions {
  * only after it has set the timer again. So the agent knows when another node may safely become a candidate.
  */
 export async function enforceLease(
-  { service, fence, isEnding, onLastChance, note }: EnforceLeaseOptions,
+  { service, fence, mayBlock, isEnding, onLastChance, note }: EnforceLeaseOptions,
 ): Promise<() => boolean> {
   const file = PermitFile.open(service);
   if (file === undefined) throw noLease(service);
   await holdsWithin(Infinity, () => file.tryLock(), { intervalMs: WAIT_MS });
-  // Read and check twice, in case the first read overlapped a write.
-  const timing = leaseTiming((file.read() ?? file.read())?.leaseMs);
+  file.followLength();
+  let leaseMs: number | undefined;
+  let timing = leaseTiming();
   let untilMs = 0;
   const leftMs = (): number => {
-    untilMs = deadlineIn(file, fence, untilMs, timing);
+    const permit = file.read();
+    if (permit !== undefined) {
+      if (permit.leaseMs !== leaseMs) timing = leaseTiming(leaseMs = permit.leaseMs);
+      untilMs = deadlineOf(permit, file, fence, untilMs);
+    }
     return untilMs - bootMs();
   };
+  // Check twice, in case the first read overlapped a write.
   if (leftMs() <= timing.ownDrainBeforeMs && leftMs() <= timing.ownDrainBeforeMs) throw noLease(service);
   dieAt(untilMs);
   file.acknowledge(untilMs);
   let isLapsing = false;
-  setInterval(() => {
+  let hasThread = false;
+  const poll = (): void => {
     const left = leftMs();
+    setTimeout(poll, timing.pollMs).unref();
+    if (mayBlock && !hasThread && leaseMs !== undefined && untilMs !== ENDLESS_MS) {
+      hasThread = true;
+      startTimerThread(service, fence).catch((error: Error) => note(`starting its lease's thread: ${error.message}`));
+    }
     if (left <= timing.killBeforeMs) {
       note("its lease is over: the process is killed");
       return killGroup();
@@ -56,16 +70,23 @@ export async function enforceLease(
     note(`its lease was not renewed, and is over in ${(left / SECOND).toFixed(1)} s: the process ends`);
     process.on("exit", killGroup);
     process.kill(process.pid, "SIGTERM");
-  }, timing.pollMs).unref();
+  };
+  poll();
   return () => bootMs() < untilMs || leftMs() > 0;
 }
 
-/** Reads the time by which this worker must be dead. `knownMs` is the result of the previous read. */
-function deadlineIn(file: PermitFile, fence: number, knownMs: number, timing: LeaseTiming): number {
-  const permit = file.read();
-  if (permit === undefined) return knownMs;
+/** A short permit would end during code that blocks for a few seconds, so a thread then keeps the timer current. */
+async function startTimerThread(service: string, fence: number): Promise<void> {
+  const { url } = await import("./lease_timer_thread.ts");
+  const thread = new Worker(url, { ref: false, smol: true } as WorkerOptions);
+  thread.postMessage({ service, fence, timerId: killTimerId() });
+}
+
+/** Returns the time by which this worker must be dead. `knownMs` is the result for the previous read of the permit. */
+function deadlineOf(permit: Permit, file: PermitFile, fence: number, knownMs: number): number {
   if (permit.fence !== fence) return 0;
   if (permit.untilMs !== ENDLESS_MS) return permit.untilMs;
+  const timing = leaseTiming(permit.leaseMs);
   // No agent can withdraw the permit in a deleted file.
   if (file.isRemoved) return Math.min(knownMs, Math.floor(bootMs() + timing.ownDrainBeforeMs));
   if (knownMs === ENDLESS_MS) return ENDLESS_MS;

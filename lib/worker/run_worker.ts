@@ -99,7 +99,11 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const fence = process.env[FENCE_VARIABLE];
   const lease = new AbortController();
   let gate: InstalledGate | undefined;
-  const untilAllowed = async (species: string, data: DataSettings | undefined): Promise<InstalledGate | undefined> => {
+  const untilAllowed = async (
+    species: string,
+    data: DataSettings | undefined,
+    mayBlock: boolean,
+  ): Promise<InstalledGate | undefined> => {
     if (data !== undefined && fence === undefined) {
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -113,6 +117,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const hasLease = await enforceLease({
       service: worker.service,
       fence: Number(fence),
+      mayBlock,
       isEnding: signals.isDraining,
       note: noteNow,
       onLastChance: () => lease.abort(),
@@ -150,7 +155,8 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
  */
 interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
-  untilAllowed(species: string, data: DataSettings | undefined): Promise<InstalledGate | undefined>;
+  /** For `mayBlock`, see `EnforceLeaseOptions`. */
+  untilAllowed(species: string, data: DataSettings | undefined, mayBlock: boolean): Promise<InstalledGate | undefined>;
   /** Aborts when the worker's lease is about to expire. */
   readonly leaseEnding: AbortSignal;
 }
@@ -202,7 +208,8 @@ async function start(
     await (await import("./start_demands.ts")).givesUpEarly(worker, opened, note);
   const mustListen = manifest.image !== undefined &&
     await (await import("./start_demands.ts")).mustListen(worker, opened, note);
-  const gate = await untilAllowed(schema.species, parser?.dataSettings(manifest));
+  const runsOwnCode = manifest.image === undefined && parser?.programSettings(manifest).command === undefined;
+  const gate = await untilAllowed(schema.species, parser?.dataSettings(manifest), runsOwnCode);
   const startedAtMs = isHeld ? performance.now() : 0;
   // The worker of an image has capabilities in its sandbox, so it must load nothing of the package.
   const isImage = manifest.image !== undefined;

@@ -5,6 +5,7 @@
  */
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { BINARY, ClusterNode, HomeStage, until, untilAnswered, whyNoHomeStage } from "../harness/mod.ts";
 import { deployStock, untilInSync } from "../release/fixtures/stock_service_fixture.ts";
@@ -17,37 +18,43 @@ import { deployOrders, settledOwner, workerPid } from "./fixtures/short_lease_st
 const STALL_MS = 1.5 * SECOND;
 /** Longer than a permit, so that a worker whose lease has lapsed is gone. */
 const PERMIT_OVER_MS = 4500;
+const BLOCK_MS = 10 * SECOND;
+const LONG_STALL_MS = 4 * SECOND;
+const [STALLS, STALL_EVERY_MS] = IS_SOAK ? [60, 1 * MINUTE] : [3, 10 * SECOND];
 
 /** The lease that the store has granted for a service. */
-async function leaseOf(node: ClusterNode, service: string): Promise<{ lease: number; secs: number } | undefined> {
-  const leases = await node.call<{ lease: number; ttl_secs: number; keys: string[] }[]>("consensus", "leases");
+async function leaseOf(node: ClusterNode, service: string): Promise<{ secs: number } | undefined> {
+  const leases = await node.call<{ ttl_secs: number; keys: string[] }[]>("consensus", "leases");
   const found = leases.find(({ keys }) => keys.includes(`cell/exactly-one/${service}`));
-  return found && { lease: found.lease, secs: found.ttl_secs };
+  return found && { secs: found.ttl_secs };
+}
+
+async function untilLease(node: ClusterNode, service: string, secs: number): Promise<void> {
+  await until(async () => (await leaseOf(node, service))?.secs === secs, `a lease of ${secs} s`, MINUTE);
 }
 
 test.skipIf(whyNoHomeStage() !== undefined)(
-  "a changed failover_after takes a new lease, which outlasts a stall, a restart of the agent and an election",
+  "the default lease is the shortest, and outlasts a stall, blocking code, a restart of the agent and an election",
   async () => {
     await using stage = await HomeStage.start({ rttMs: 30 });
     const vps = stage.node("vps");
-    const first = await deployOrders(stage, "15s");
+    const first = await deployOrders(stage, 'failover_after = "15s"');
     if (first !== "vps") await vps.ok(["move", "orders", first, "vps"]);
     let writes = 0;
     const write = (node: ClusterNode) => node.call("orders", "sql", `REPLACE INTO rows (id) VALUES (${++writes})`);
     expect(await leaseOf(vps, "orders")).toMatchObject({ secs: 15 });
 
-    const changed = deployOrders(stage, "5s");
-    await until(async () => (await write(vps), (await leaseOf(vps, "orders"))?.secs === 5), "a lease of 5 s", MINUTE);
-    expect(await changed).toBe("vps");
-    await write(vps);
+    expect(await deployOrders(stage)).toBe("vps");
     const pid = await until(() => workerPid(vps), "a worker");
 
     const disturbances: Record<string, () => Promise<unknown>> = {
       "a stall": async () => (vps.freeze(), await Bun.sleep(STALL_MS), vps.thaw()),
+      "blocking code": () => vps.call("orders", "block", String(BLOCK_MS), "--timeout", "1m"),
       "a restart of the agent": () => vps.ok(["restart", "nucleus"]),
       "the loss of the store's leader": async () => (await makeLeader(stage.node("ann"), 3), stage.cutPower("ann")),
     };
     for (const [name, disturb] of Object.entries(disturbances)) {
+      await untilLease(vps, "orders", 5);
       await disturb();
       await Bun.sleep(PERMIT_OVER_MS);
       expect(await workerPid(vps), `the worker after ${name}`).toBe(pid);
@@ -74,12 +81,39 @@ test.skipIf(process.platform !== "linux")("the shortest lease outlasts an upgrad
     if (node !== ann) await node.join(await ann.token());
   }
   await untilNodeSpecsKnown([ann, bob, cid]);
-  await deployStock(ann, ["copies = 3", 'failover_after = "5s"']);
+  await deployStock(ann, ["copies = 3"]);
   await untilVoting(ann, 3);
   await untilInSync(ann, 3);
-  const before = await leaseOf(ann, "stock");
+  await untilLease(ann, "stock", 5);
+  const pids = (): Promise<(number | undefined)[]> =>
+    Promise.all([ann, bob, cid].map((node) => workerPid(node, "stock")));
+  const before = await pids();
   const newer = otherBuild(ann.folder, 1);
   await ann.ok(["upgrade", "--from", newer]);
   for (const node of [ann, bob, cid]) expect(await runs(node, newer)).toBe(true);
-  expect(await leaseOf(ann, "stock")).toEqual({ lease: before!.lease, secs: 5 });
+  await untilLease(ann, "stock", 5);
+  expect(await pids()).toEqual(before);
 }, 4 * MINUTE);
+
+test.skipIf(whyNoHomeStage() !== undefined)(
+  "a machine that stalls for 4 s again and again restarts its service once, and keeps the data",
+  async () => {
+    await using stage = await HomeStage.start({ rttMs: 30 });
+    const name = await deployOrders(stage);
+    const owner = stage.node(name);
+    await untilLease(owner, "orders", 5);
+    const pids = new Set([await workerPid(owner)]);
+    for (let stalls = 0; stalls < STALLS; stalls++) {
+      const paced = Bun.sleep(STALL_EVERY_MS);
+      owner.freeze();
+      await Bun.sleep(LONG_STALL_MS);
+      owner.thaw();
+      await paced;
+      await owner.call("orders", "sql", "INSERT INTO rows (note) VALUES (NULL)");
+      pids.add(await workerPid(owner));
+    }
+    expect([await settledOwner(owner), pids.size, pids.has(undefined)]).toEqual([name, 2, false]);
+    expect((await leaseOf(owner, "orders"))!.secs).toBeGreaterThan(10);
+  },
+  STALLS * STALL_EVERY_MS + 4 * MINUTE,
+);

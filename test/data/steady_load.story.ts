@@ -14,9 +14,9 @@ const LOAD_MS = IS_SOAK ? 1 * HOUR : 15 * SECOND;
 /** Each call starts a `cell`, which loads the machines more than the call does. */
 const TURN_MS_MIN = 500 * MS;
 
-test.skipIf(whyNoHomeStage() !== undefined)('with failover_after = "5s", ordinary load moves no data', async () => {
+test.skipIf(whyNoHomeStage() !== undefined)("ordinary load moves no data, and restarts nothing", async () => {
   await using stage = await HomeStage.start({ rttMs: 30 });
-  const owner = await deployOrders(stage, "5s");
+  const owner = await deployOrders(stage);
   const pid = await workerPid(stage.node(owner));
   const endMs = performance.now() + LOAD_MS;
   let writes = 0;

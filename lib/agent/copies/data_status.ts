@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { counted, nameList, orElse, shellText, takeoverAdvice } from "../../base/mod.ts";
 import { namesIn } from "../../data/changes/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
-import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
+import { counterOfOwner, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
 import { assertDiskAnswers, home, isUnrestored, UNRESTORED_FILE } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
-import type { DataSettings } from "../../package/mod.ts";
+import { dataPolicy, type DataSettings } from "../../package/mod.ts";
 import type {
   BackupStatus,
   CopyStatus,
@@ -217,10 +217,9 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
   return [...findings, ...backupFindings(service, copy.backup())];
 }
 
-/** Returns a further sentence if an owner with manual failover or `stay_up` has lost all its followers; otherwise "". */
+/** Returns a further sentence if an owner goes on writing without any follower; otherwise "". */
 function soleWritesText({ disk, ownName, settings }: LocalCopy, { record }: Owner): string {
-  const { failover, stayUp } = settings()!;
-  if (record.waiver !== null || !(failover === "manual" || stayUp) || record.inSync.length > 1) return "";
+  if (record.waiver !== null || dataPolicy(settings()!).minCopies > 1 || record.inSync.length > 1) return "";
   const soleSinceMs = disk.state?.reservation?.soleSinceMs;
   const writes = soleSinceMs === undefined
     ? "The latest writes"
@@ -250,7 +249,7 @@ function ownedStatus(
   });
   return {
     wantedCopies: settings()!.copies,
-    minCopies: minCopiesOf(owner.record, settings()!),
+    minCopies: dataPolicy(settings()!, owner.record).minCopies,
     copies: [
       { node: nodeName(owner.ports.nodeId()), state: "owner", lagMs: 0, error: null },
       ...others.sort((one, other) => one.node.localeCompare(other.node)),

@@ -18,6 +18,7 @@ export class RaftRecords {
         return { ...reading, store: await answered(this.#records.storeId()) };
       },
       swap: (revision, record) => answered(this.#records.swap(key, revision, record)),
+      replace: (written, record) => answered(this.#records.replace(key, written, record)),
     };
   }
 

@@ -69,8 +69,6 @@ export interface ExitStatus {
   readonly isOutOfMemory?: boolean;
   /** Whether the process needed a lease, which this node no longer has. */
   readonly lacksLease?: boolean;
-  /** Whether its lease is so short that a few seconds of blocking code let the kernel's timer kill it. */
-  readonly hasShortLease?: boolean;
   /** Describes the resource limit for which the process was killed. */
   readonly overLimit?: string | undefined;
   readonly conflict?: ResourceConflict | undefined;

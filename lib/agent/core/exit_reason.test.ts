@@ -9,8 +9,3 @@ test.each([
 ])("%o reads as %s", (status, text) => {
   expect(exitReason(status)).toBe(text);
 });
-
-test("a kill under a short lease names its likely cause", () => {
-  expect(exitReason({ code: null, signal: "SIGKILL", hasShortLease: true })).toContain("raise failover_after");
-  expect(exitReason({ code: null, signal: "SIGSEGV", hasShortLease: true })).toBe("killed by SIGSEGV");
-});

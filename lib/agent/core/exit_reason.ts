@@ -2,13 +2,10 @@ import type { Ending, ExitStatus } from "./effect.ts";
 import type { Slot } from "./slot.ts";
 
 /** How a process ended, in words: "exited with code 1", "killed by SIGSEGV". */
-export function exitReason({ code, signal, conflict, isOutOfMemory, overLimit, hasShortLease }: ExitStatus): string {
+export function exitReason({ code, signal, conflict, isOutOfMemory, overLimit }: ExitStatus): string {
   if (overLimit !== undefined) return overLimit;
   if (conflict !== undefined) return conflict.reason;
   if (isOutOfMemory) return "killed by the kernel, since memory was short";
-  if (signal === "SIGKILL" && hasShortLease) {
-    return "killed by SIGKILL. If its code blocks for seconds, raise failover_after";
-  }
   if (signal !== null) return `killed by ${signal}`;
   if (code !== null) return `exited with code ${code}`;
   return "ended with an unknown exit status";

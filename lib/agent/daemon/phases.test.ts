@@ -13,7 +13,7 @@ class World {
     const fake = (name: string, ...methods: string[]): object =>
       Object.fromEntries(methods.map((method) => [method, () => this.#record(`${name}.${method}`)]));
     const supervisor = { processes: { inProcessRoles: fake("roles", "pause", "resume") } };
-    const manager = fake("leases", "renewAll", "persistPermits");
+    const manager = fake("leases", "renewAll", "beforeRestart", "resume", "persistPermits");
     const leases = { ...fake("leases", "prepare", "begin", "close"), manager };
     const network = fake("network", "drainRelays", "resumeRelays");
     const parts = {
@@ -73,7 +73,7 @@ class World {
 const CLOSE = "services.close images.close store.close";
 const STOP =
   `services.close history.end images.close fleet.end workers.stop fleet.handOver bridges.end events.end gateways.endStreams cluster.end ${CLOSE}`;
-const QUIESCE = "network.drainRelays services.changesDone leases.renewAll services.changesDone";
+const QUIESCE = "network.drainRelays services.changesDone leases.beforeRestart services.changesDone";
 
 test("the agent adopts its workers, starts at once, and renews its roles after the network and the leases", async () => {
   const world = new World();
@@ -152,7 +152,7 @@ test("an upgrade renews the leases before it pauses; if it fails, the agent resu
     await expect(Promise.all([world.upgrade(), world.upgrade()])).rejects.toThrow("exec failed");
     expect(world.take()).toBe(
       `${QUIESCE} roles.pause gateways.endStreams cluster.pause events.flushed leases.persistPermits exec ` +
-        "cluster.resume gateways.allowStreams roles.resume network.resumeRelays",
+        "cluster.resume gateways.allowStreams roles.resume leases.resume network.resumeRelays",
     );
   }
 });
@@ -161,14 +161,18 @@ test("after a failed pause, only the parts that it reached resume", async () => 
   const world = await World.running();
   world.fail("roles.pause");
   await expect(world.upgrade()).rejects.toThrow("roles.pause failed");
-  expect(world.take()).toBe(`${QUIESCE} roles.pause roles.resume network.resumeRelays`);
+  expect(world.take()).toBe(`${QUIESCE} roles.pause roles.resume leases.resume network.resumeRelays`);
 });
 
 test.each(
   [
     ["stop", "network.drainRelays", "network.resumeRelays"],
-    ["stop", "roles.pause", "roles.resume network.resumeRelays"],
-    ["stop", "leases.persistPermits", "cluster.resume gateways.allowStreams roles.resume network.resumeRelays"],
+    ["stop", "roles.pause", "roles.resume leases.resume network.resumeRelays"],
+    [
+      "stop",
+      "leases.persistPermits",
+      "cluster.resume gateways.allowStreams roles.resume leases.resume network.resumeRelays",
+    ],
     ["giveWay", "events.flushed", ""],
   ] as const,
 )("%s during %s cancels an upgrade", async (ending, call, resumed) => {

@@ -3,7 +3,7 @@ import type { AgentParts } from "./agent_parts.ts";
 import type { Phases } from "./lifecycle.ts";
 
 /** How long an agent that is about to restart waits for the renewal of its leases. Relayed calls wait meanwhile. */
-const LAST_RENEWAL_MS_MAX = 1 * SECOND;
+const LAST_RENEWAL_MS_MAX = 2 * SECOND;
 /** How long a new agent waits to renew inherited leases. After this time, their workers are drained anyway. */
 const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
 /**
@@ -96,10 +96,11 @@ export function phasesOf(parts: AgentParts): Phases {
         // The leases must outlast the `exec`. Their renewal needs the network and the store, which may be a role here.
         async pause(): Promise<void> {
           await services.changesDone();
-          await leases.manager.renewAll(LAST_RENEWAL_MS_MAX);
+          await leases.manager.beforeRestart(LAST_RENEWAL_MS_MAX);
           // A deploy may have begun during the renewal.
           await services.changesDone();
         },
+        resume: () => leases.manager.resume(),
       },
     ],
 

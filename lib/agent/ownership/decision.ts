@@ -1,10 +1,4 @@
-import type {
-  DesiredState,
-  Exemption,
-  FutileFailover,
-  ReservationCause,
-  ReservationSettings,
-} from "../../fleet/core/mod.ts";
+import type { DesiredState, Exemption } from "../../fleet/core/mod.ts";
 import type { Copy, Placement } from "./ports.ts";
 
 /**
@@ -31,13 +25,35 @@ export interface Facts {
     | undefined;
 }
 
+/** Whether a worker is bound by the lease. "as before" leaves the permit as it is. */
+export type LeaseNeed =
+  | { readonly kind: "lease" | "as before" }
+  | { readonly kind: "exempt"; readonly exemption: Exemption };
+
+/**
+ * How this node stands to a service with copies.
+ *
+ * - "held": a command needs the data here.
+ * - "unplanned": there is no plan yet.
+ * - "stays": placement has chosen a node that cannot get the data now. Giving way would only stop the service.
+ */
+type Standing = "held" | "unplanned" | "chosen" | "stays" | "gives way";
+
+const PLACEMENTS: Record<Standing, Placement | undefined> = {
+  "held": "chosen",
+  "unplanned": undefined,
+  "chosen": "chosen",
+  "stays": "chosen",
+  "gives way": "elsewhere",
+};
+
 /** What this node does about one service. An undefined field leaves things as they are. */
 export interface Decision {
   /** The replica's role. "chosen" creates the replica if there is none. */
   readonly placement: Placement | undefined;
   readonly wantsLease: boolean | undefined;
-  /** The terms on which the worker runs without the lease; null if it needs the lease. "if alone": see `LoneNode`. */
-  readonly exemption: Exemption | "if alone" | null | undefined;
+  /** "unless alone" leaves the answer to `LoneNode`. */
+  readonly need: LeaseNeed | { readonly kind: "unless alone" };
   /** Whether a worker may run while this node has the lease, or is exempt from it. */
   readonly mayRun: boolean;
 }
@@ -48,27 +64,6 @@ export function modeOf(desired: DesiredState | undefined): Mode {
   return desired?.code.phase === "rolling" ? "uncopied on trial" : "uncopied";
 }
 
-/** The facts by which an owner decides about a reservation. */
-export interface ReservationFacts {
-  /** Whether no follower is in sync, and none is about to be. */
-  readonly isOnlyCopy: boolean;
-  /** See `PlacementView.futileFailover`. */
-  readonly futileFailover: FutileFailover | "unknown" | undefined;
-  /** Whether the owner's disk has a reservation. */
-  readonly isReserved: boolean;
-  readonly hasLease: boolean;
-}
-
-/** Returns why no other node is to take the data over by itself, so that its owner needs no lease; or else undefined. */
-export function reservationCause(settings: ReservationSettings, facts: ReservationFacts): ReservationCause | undefined {
-  if (settings.failover === "manual") return "manual";
-  if (settings.copies === 1 || facts.isOnlyCopy) return "only copy";
-  if (!settings.stayUp || settings.failover !== undefined) return undefined;
-  if (facts.futileFailover === "unknown") return facts.isReserved ? "cluster away" : undefined;
-  // Ending a reservation needs the lease, and an owner that waits for it could not drop a lost follower.
-  return facts.futileFailover ?? (facts.isReserved && !facts.hasLease ? "cluster away" : undefined);
-}
-
 /** Applies the rules of ownership. */
 export function decide(facts: Facts): Decision {
   switch (facts.mode) {
@@ -76,7 +71,7 @@ export function decide(facts: Facts): Decision {
       // A worker that has survived its agent goes on, so its replica decides until the records are there.
       return facts.replica?.wantsLease
         ? { ...withCopies(facts), placement: undefined }
-        : { ...withoutCopies(facts), placement: undefined, exemption: undefined };
+        : { ...withoutCopies(facts), placement: undefined, need: { kind: "as before" } };
     case "copied":
       return withCopies(facts);
     case "uncopied on trial":
@@ -87,20 +82,28 @@ export function decide(facts: Facts): Decision {
   }
 }
 
-function withCopies({ isChosen, isHeld, isStopped, replica }: Facts): Decision {
-  // Placement may choose a node that cannot get the data now. Giving way to it would only stop the service.
-  const isWanted = isHeld || (isChosen === false && !isStopped && replica?.mustStay) || isChosen;
-  const placement = isWanted === undefined ? undefined : isWanted ? "chosen" : "elsewhere";
+function standingOf({ isChosen, isHeld, isStopped, replica }: Facts): Standing {
+  if (isHeld) return "held";
+  if (isChosen === undefined) return "unplanned";
+  if (isChosen) return "chosen";
+  return replica?.mustStay && !isStopped ? "stays" : "gives way";
+}
+
+function withCopies(facts: Facts): Decision {
+  const { replica } = facts;
+  const placement = PLACEMENTS[standingOf(facts)];
   if (replica !== undefined) return { placement, ...leaseOf(replica), mayRun: replica.mayRun };
-  return { placement, wantsLease: isWanted === false ? false : undefined, exemption: null, mayRun: false };
+  // Only a replica knows whether the copy is in sync, so nothing asks for the lease before there is one.
+  const wantsLease = placement === "elsewhere" ? false : undefined;
+  return { placement, wantsLease, need: { kind: "lease" }, mayRun: false };
 }
 
 function withoutCopies({ isChosen, replica }: Facts): Decision {
   // The last owner needs the lease until the copies have its last writes.
   if (replica?.owner) return { placement: "unused", ...leaseOf(replica), mayRun: false };
-  return { placement: "unused", wantsLease: isChosen, exemption: "if alone", mayRun: !replica?.mustAskStore };
+  return { placement: "unused", wantsLease: isChosen, need: { kind: "unless alone" }, mayRun: !replica?.mustAskStore };
 }
 
-function leaseOf({ wantsLease, exemption }: NonNullable<Facts["replica"]>): Pick<Decision, "wantsLease" | "exemption"> {
-  return { wantsLease, exemption: exemption ?? null };
+function leaseOf({ wantsLease, exemption }: NonNullable<Facts["replica"]>): Pick<Decision, "wantsLease" | "need"> {
+  return { wantsLease, need: exemption === undefined ? { kind: "lease" } : { kind: "exempt", exemption } };
 }

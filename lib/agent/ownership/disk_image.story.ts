@@ -2,13 +2,14 @@ import { expect, test } from "bun:test";
 import { MS, SECOND } from "../../base/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
-import { type CopySettings, counterOfOwner } from "../../data/replication/mod.ts";
+import { counterOfOwner } from "../../data/replication/mod.ts";
+import type { PolicyKeys } from "../../package/mod.ts";
 import { SPANS_MAX } from "../../data/replication/sent_log.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";
 
-const MANUAL: CopySettings = { copies: 2, minCopies: 1, failover: "manual" };
+const MANUAL: PolicyKeys = { copies: 2, minCopies: 1, failover: "manual" };
 
 interface Scene {
   readonly world: World;
@@ -19,7 +20,7 @@ interface Scene {
 }
 
 /** Starts the service, and takes an image of its owner's disk. */
-function withImage(settings: CopySettings = MANUAL): Scene {
+function withImage(settings: PolicyKeys = MANUAL): Scene {
   const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
   const owner = world.serving!;
@@ -125,7 +126,7 @@ function shutDown(world: World, node: SimulatedNode): void {
 function withImageOfStop(
   end: "shutdown" | "power cut",
   hasStore: boolean,
-  settings: CopySettings,
+  settings: PolicyKeys,
 ): Omit<Scene, "bootImage"> & { rows: Set<string> } {
   const world = new World({ seed: 1, nodes: [CURRENT, CURRENT], settings });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");

@@ -1,17 +1,16 @@
 import { expect, test } from "bun:test";
-import { LEASE_MS, LEASE_MS_MIN, MINUTE, MS, SECOND } from "../../base/mod.ts";
+import { HOUR, LEASE_MS, LEASE_MS_MIN, MINUTE, MS, SECOND } from "../../base/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
-import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { LAN, WAN } from "../../cluster/gossip/membership/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { shortLeaseStorm } from "./testing/fault_storm.ts";
-import { SERVICE } from "./testing/releases.ts";
 import { World, type WorldOptions } from "./testing/world.ts";
 
 const SHORT = { copies: 3, failoverAfterMs: LEASE_MS_MIN };
 
 function withThreeCopies(options: Partial<WorldOptions> = {}): World {
-  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: SHORT, ...options });
+  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 3 }, ...options });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
   world.run(LEASE_MS);
   return world;
@@ -25,7 +24,7 @@ test("with failover_after, a storm loses no answered write, two owners never ans
 }, SOAK_LIMIT_MS);
 
 test.each([["lan", LAN], ["wan", WAN]])(
-  "a copy serves 7 s after the owner's death, with the preset %s",
+  "by default a copy serves 7 s after the owner's death, with the preset %s",
   (_, membership) => {
     for (const seed of [1, 2, 3]) {
       const world = withThreeCopies({ seed, membership });
@@ -63,20 +62,34 @@ test.each([[5, 2.4], [10, 4.1], [15, 5.9]])(
   },
 );
 
-test("a changed value takes a new lease on the same node, once the release has passed and no command holds the data", () => {
-  const world = withThreeCopies({ settings: { copies: 3 } });
+test("an owner that stalls for 4 s every minute restarts its service once, and keeps the data", () => {
+  const world = withThreeCopies();
   const owner = world.serving!;
-  const { lease } = owner.permit!;
-  world.deploy(owner, "broken", SHORT);
-  world.run(MINUTE);
-  expect([owner.permit!.lease, owner.permit!.leaseMs]).toEqual([lease, undefined]);
-  const hold = owner.agent!.ownership.hold(SERVICE);
+  const workers = new Set([owner.worker]);
+  world.writeShare = 0.01;
+  for (let elapsedMs = 0; elapsedMs < soakSize(5 * MINUTE, HOUR); elapsedMs += MINUTE) {
+    owner.stallAgent(4 * SECOND);
+    world.run(MINUTE + world.random.integer(0, SECOND));
+    workers.add(world.serving === owner ? owner.worker : undefined);
+  }
+  expect([workers.size, workers.has(undefined)]).toEqual([2, false]);
+}, SOAK_LIMIT_MS);
+
+test("the lease changes its length under a running worker, which keeps its fence", () => {
+  const world = withThreeCopies({ settings: { copies: 3, failoverAfterMs: LEASE_MS } });
+  const owner = world.serving!;
+  const { lease, fence } = owner.permit!;
   world.deploy(owner, "good", SHORT);
-  world.run(MINUTE);
-  expect(owner.permit!.lease).toBe(lease);
-  hold.end();
-  world.until(() => owner.permit?.leaseMs === LEASE_MS_MIN && world.serving === owner, "the lease stays", LEASE_MS);
-  expect(owner.permit!.lease).toBeGreaterThan(lease);
+  world.until(() => owner.worker?.release.number === 2 && world.isSettled, "the release does not start");
+  const { worker } = owner;
+  world.until(() => world.store.key!.lease !== lease, "the lease stays", LEASE_MS);
+  expect([owner.worker === worker, world.store.key!.fence, owner.permit!.leaseMs]).toEqual([true, fence, LEASE_MS_MIN]);
   world.deploy(owner, "uncopied");
   world.until(() => owner.permit?.leaseMs === undefined && world.serving === owner, "the short lease stays");
+});
+
+test("two members keep the longest lease, because they cannot fail over", () => {
+  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT], settings: { copies: 2 } });
+  world.run(LEASE_MS);
+  expect(world.serving!.permit).toEqual(expect.not.objectContaining({ leaseMs: expect.anything() }));
 });

@@ -1,4 +1,4 @@
-import type { Exemption } from "../../fleet/core/mod.ts";
+import type { LeaseNeed } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
 
 /** A join, from before the new node gets its certificate until `OwnershipPorts.isAlone` counts that node. */
@@ -6,6 +6,9 @@ export interface PendingJoin extends Disposable {
   /** Prepares the join as far as possible. Returns why it has to wait, or undefined once it may go on. */
   prepare(): string | undefined;
 }
+
+/** How this node stands to a service. "unknown": the members or the plan are not loaded yet. */
+type Standing = "one of several" | "not chosen" | "being joined" | "unknown" | "alone";
 
 /**
  * Exempts the `exactly-one` services without `[cell.data]` from their leases while this node is the cluster's only member.
@@ -18,18 +21,24 @@ export class LoneNode {
   constructor(private readonly ports: OwnershipPorts, private readonly review: () => void) {}
 
   /**
-   * Returns the `Decision.exemption` of a service. Its fence comes from a lease, and is stored for a start without the
-   * store. The next owner gets a later lease, and so a greater fence.
+   * Stores or deletes a service's fence, for a start without the store. The fence comes from a lease, so the next owner
+   * gets a greater one.
    */
-  exemptionOf(service: string, isChosen: boolean | undefined): Exemption | null | undefined {
+  keepFence(service: string, isChosen: boolean | undefined): void {
     const { leases, loneFences } = this.ports;
-    const isAlone = this.ports.isAlone();
-    if (isAlone === false || (isChosen === false && leases.isIdle(service))) loneFences.set(service, undefined);
-    if (isAlone === false || isChosen === false || this.#joins.size > 0) return null;
-    if (isAlone === undefined || isChosen === undefined) return undefined;
-    loneFences.set(service, leases.fenceOf(service) ?? loneFences.all.get(service));
-    const fence = loneFences.all.get(service);
-    return fence === undefined ? null : { fence, isAlone: false };
+    const standing = this.#standing(isChosen);
+    if (standing === "alone") loneFences.set(service, leases.fenceOf(service) ?? loneFences.all.get(service));
+    // A join has to wait for a worker that still drains, and finds it by its fence.
+    const isOver = standing === "one of several" || (standing === "not chosen" && leases.isIdle(service));
+    if (isOver) loneFences.set(service, undefined);
+  }
+
+  /** Returns whether a service's worker needs the lease. Call `keepFence` first. */
+  needOf(service: string, isChosen: boolean | undefined): LeaseNeed {
+    const standing = this.#standing(isChosen);
+    if (standing === "unknown") return { kind: "as before" };
+    const fence = standing === "alone" ? this.ports.loneFences.all.get(service) : undefined;
+    return fence === undefined ? { kind: "lease" } : { kind: "exempt", exemption: { fence, isAlone: false } };
   }
 
   /** Begins a join. If it is disposed of while this node is still alone, the exemptions return. */
@@ -42,6 +51,14 @@ export class LoneNode {
       },
     };
     return join;
+  }
+
+  #standing(isChosen: boolean | undefined): Standing {
+    const isAlone = this.ports.isAlone();
+    if (isAlone === false) return "one of several";
+    if (isChosen === false) return "not chosen";
+    if (this.#joins.size > 0) return "being joined";
+    return isAlone === undefined || isChosen === undefined ? "unknown" : "alone";
   }
 
   #prepare(join: PendingJoin): string | undefined {

@@ -12,7 +12,7 @@
  * the reverse order: the worker ends, the copies get the last writes, and the lease goes last. For a service without
  * `[cell.data]`, placement asks for the lease directly.
  *
- * Data that no other node is to take over is reserved for its owner (`reservationCause`; `lib/data/replication` has the
+ * Data that no other node is to take over is reserved for its owner (`dataPolicy`; `lib/data/replication` has the
  * transitions). Its worker is exempt from the lease, and its node gives way only to the target of a command.
  *
  * On a cluster of one, a service without data needs its lease only once, and again before a join (`lone_node.ts`).

@@ -1,4 +1,4 @@
-import { CellError, leaseMsIn } from "../../base/mod.ts";
+import { CellError, failoverAfterIn, LEASE_MS } from "../../base/mod.ts";
 import type { AskedLease, CopyHint, FleetLeases, ReplicaSurroundings } from "../../fleet/core/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
@@ -42,7 +42,8 @@ export class Ownership implements FleetLeases {
   /** Call it when a lease's fencing token or problem has changed. */
   onLeaseChange(service: string): void {
     this.#replica(service)?.wake();
-    if (this.#decide(service).exemption === "if alone") this.#exempt(service, "if alone");
+    const { need } = this.#decide(service);
+    if (need.kind === "unless alone") this.#bind(service, need);
     this.ports.requestReconcile(service);
   }
 
@@ -68,12 +69,13 @@ export class Ownership implements FleetLeases {
     return this.#decide(service).mayRun ? this.ports.leases.fenceOf(service) : undefined;
   }
 
-  /** A release on trial may yet be undone, and a command would end with its lease, so both keep the present one. */
+  /** A short lease risks a restart after a stall, so only data that can fail over gets one by default. */
   askedLease(service: string): AskedLease {
-    const desired = this.ports.placement()?.desiredState(service);
-    const hasCommand = this.isHeld(service) || this.ports.hasTask(service);
-    const isSettled = desired !== undefined && desired.code.phase !== "rolling";
-    return { leaseMs: leaseMsIn(desired?.size.where ?? []), mayReplace: isSettled && !hasCommand };
+    const placement = this.ports.placement();
+    if (placement === undefined) return "as before";
+    const size = placement.desiredState(service)?.size;
+    const canFailOver = size?.hasCopies === true && placement.futileFailover() !== "two members";
+    return failoverAfterIn(size?.where ?? []) ?? (canFailOver ? "shortest" : LEASE_MS);
   }
 
   ownerSilenceMs(service: string): number {
@@ -100,15 +102,9 @@ export class Ownership implements FleetLeases {
 
   copyOf(service: string): CopyHint | undefined {
     const copy = this.ports.copies().get(service);
-    const { hint, problem } = copy?.replica ?? {};
-    if (hint !== undefined || problem === undefined || this.#mode(service) !== "copied") return hint;
-    // The chosen node has lost its copy. Without a hint, placement would take it for the first owner, and wait for it.
-    const isAwaited = this.#isPlacedHere(service) &&
-      otherCopies(service, this.ports.placement()).some(({ state }) => state === "ready");
-    if (!isAwaited) return undefined;
-    // Files that are no copy may be newer than all copies, so only the user may give them up. A backup has no answered
-    // write that a copy lacks if the store lets that copy take over.
-    return copy?.hasFiles() && !copy.isRestored() ? undefined : { epoch: 0, state: "behind" };
+    if (copy === undefined) return undefined;
+    // Without a hint, placement would take a node that has lost its copy for the first owner, and wait for it.
+    return copy.replica.hint ?? (this.#hasLostCopy(service, copy) ? { epoch: 0, state: "behind" } : undefined);
   }
 
   isPreparing(service: string): boolean {
@@ -248,6 +244,15 @@ export class Ownership implements FleetLeases {
     return this.ports.copies().get(service)?.replica;
   }
 
+  /** Whether this node is chosen, has no copy, and has nothing to lose if a node with a copy takes over. */
+  #hasLostCopy(service: string, copy: Copy): boolean {
+    if (copy.replica.problem === undefined || !this.isCopied(service) || !this.#isPlacedHere(service)) return false;
+    if (!otherCopies(service, this.ports.placement()).some(({ state }) => state === "ready")) return false;
+    // Files that are no copy may be newer than all copies, so only the user may give them up. A backup has no answered
+    // write that a copy lacks if the store lets that copy take over.
+    return !copy.hasFiles() || copy.isRestored();
+  }
+
   #mayRecover(service: string): boolean {
     const copy = this.ports.copies().get(service);
     if (copy === undefined || !(copy.disk.state?.role === "follower" || isInterrupted(copy))) return false;
@@ -302,20 +307,23 @@ export class Ownership implements FleetLeases {
   }
 
   #apply(service: string): void {
-    const { placement, wantsLease, exemption } = this.#decide(service);
+    const { placement, wantsLease, need } = this.#decide(service);
     const replica = this.#replica(service);
     if (placement === "chosen" && replica === undefined) this.ports.addCopy(service);
     if (placement !== undefined && !this.#isEnding) replica?.place(placement);
     if (wantsLease !== undefined) this.ports.leases.want(service, wantsLease);
     // A node outside the cluster would never learn of a takeover, so only a lease lets it go on.
-    if (this.ports.hasDeparted()) this.#exempt(service, null);
-    else if (exemption !== undefined) this.#exempt(service, exemption);
+    this.#bind(service, this.ports.hasDeparted() ? { kind: "lease" } : need);
   }
 
-  #exempt(service: string, decided: Decision["exemption"]): void {
-    if (decided !== "if alone") this.ports.loneFences.set(service, undefined);
-    const exemption = decided === "if alone" ? this.#lone.exemptionOf(service, this.#chosen.get(service)) : decided;
-    if (exemption !== undefined) this.ports.leases.exempt(service, exemption ?? undefined);
+  /** Binds the worker to the lease, or exempts it. */
+  #bind(service: string, need: Decision["need"]): void {
+    const { leases, loneFences } = this.ports;
+    if (need.kind === "unless alone") {
+      this.#lone.keepFence(service, this.#chosen.get(service));
+      need = this.#lone.needOf(service, this.#chosen.get(service));
+    } else if (need.kind !== "as before") loneFences.set(service, undefined);
+    if (need.kind !== "as before") leases.exempt(service, need.kind === "exempt" ? need.exemption : undefined);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { CopyHint, PlacementView, ReplicaSurroundings } from "../../fleet/core/mod.ts";
-import { reservationCause } from "./decision.ts";
+import { dataPolicy, type FutileFailover } from "../../package/mod.ts";
 import type { OwnershipPorts } from "./ports.ts";
 
 /** Returns the copies that the other nodes last reported. */
@@ -23,15 +23,7 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       return report?.isFresh === true && (report.status.copy?.state ?? "behind") !== "behind";
     },
     mayRunOn: (node) => placement()?.mayRunOn(service, node) === true,
-    reservationCause: (settings, isOnlyCopy) => {
-      const view = placement();
-      return reservationCause(settings, {
-        isOnlyCopy,
-        futileFailover: view === undefined ? "unknown" : view.futileFailover(),
-        isReserved: copies().get(service)?.disk.state?.reservation !== undefined,
-        hasLease: leases.leaseState(service) !== "none",
-      });
-    },
+    policy: (keys, situation) => dataPolicy(keys, { ...situation, futileFailover: futileFailoverOf(service, ports) }),
     successor: () => {
       const view = placement();
       const { candidates: [chosen] = [], target } = view?.plan(service)?.copies ?? {};
@@ -58,4 +50,13 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       onChange();
     },
   };
+}
+
+function futileFailoverOf(service: string, { leases, placement, copies }: OwnershipPorts): FutileFailover | undefined {
+  const view = placement();
+  const futile = view === undefined ? "unknown" : view.futileFailover();
+  if (futile !== undefined && futile !== "unknown") return futile;
+  const isReserved = copies().get(service)?.disk.state?.reservation !== undefined;
+  // Ending a reservation needs the lease, and an owner that waits for it could not drop a lost follower.
+  return isReserved && (futile === "unknown" || leases.leaseState(service) === "none") ? "cluster away" : undefined;
 }

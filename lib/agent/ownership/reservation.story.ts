@@ -2,18 +2,19 @@ import { expect, test } from "bun:test";
 import { MS, SECOND } from "../../base/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
-import { type CopySettings, isReserved } from "../../data/replication/mod.ts";
+import { isReserved } from "../../data/replication/mod.ts";
+import type { PolicyKeys } from "../../package/mod.ts";
 import { Platter } from "../../data/replication/testing/simulated_disk.ts";
 import { type Mistake, MISTAKES } from "./testing/mistakes.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World, type WorldOptions } from "./testing/world.ts";
 
-const MANUAL: CopySettings = { copies: 3, minCopies: 1, failover: "manual" };
+const MANUAL: PolicyKeys = { copies: 3, minCopies: 1, failover: "manual" };
 
 function started(
   count: number,
-  settings: CopySettings,
+  settings: PolicyKeys,
   options?: Partial<WorldOptions>,
 ): { world: World; owner: SimulatedNode; other: SimulatedNode } {
   const world = new World({ seed: 1, nodes: Array(count).fill(CURRENT), settings, ...options });
@@ -150,7 +151,7 @@ test.each([[[], true], [[0], false]])("a second copy ends the reservation (older
 /** Switches between the modes while the store is silent, and while the worker stalls. */
 function switchDuringFaults(mistake?: Mistake): void {
   const { world, owner } = started(2, { copies: 2 }, { mistake });
-  const deploy = (settings: CopySettings): void => {
+  const deploy = (settings: PolicyKeys): void => {
     world.until(() => world.isSettled, "the roll-out hangs");
     world.deploy(owner, "good", settings);
     world.until(() => owner.deployed?.candidate !== undefined, "the release does not begin", LEASE_MS, 10 * MS);

@@ -2,13 +2,13 @@
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../base/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
-import type { CopySettings } from "../../data/replication/mod.ts";
+import type { PolicyKeys } from "../../package/mod.ts";
 import { Platter } from "../../data/replication/testing/simulated_disk.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";
 
 /** The owner returns with files that lack its last writes, and are no copy. */
-function afterRestore(settings: CopySettings): { world: World; owner: SimulatedNode } {
+function afterRestore(settings: PolicyKeys): { world: World; owner: SimulatedNode } {
   const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings });
   world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
   const owner = world.serving!;

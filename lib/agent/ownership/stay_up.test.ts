@@ -4,14 +4,15 @@ import { forEachSeed } from "../../base/sim/mod.ts";
 import { inLongRun, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
-import { type CopySettings, isReserved } from "../../data/replication/mod.ts";
+import { isReserved } from "../../data/replication/mod.ts";
+import type { PolicyKeys } from "../../package/mod.ts";
 import { stayUpStorm } from "./testing/fault_storm.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World, type WorldOptions } from "./testing/world.ts";
 
 const PUBLIC = { ...CURRENT, isPublic: true };
-const STAY_UP: CopySettings = { copies: 3, stayUp: true };
+const STAY_UP: PolicyKeys = { copies: 3, stayUp: true };
 
 /** Returns a world whose copies are in sync, with the data on its first node. */
 function started(nodes: WorldOptions["nodes"], options?: Partial<WorldOptions>): World {

@@ -1,5 +1,3 @@
-import { LEASE_MS, orElse } from "../../base/mod.ts";
-import { dataSettings, packageManifest } from "../../package/mod.ts";
 import type { ExitStatus, InstanceId, ResourceConflict } from "../core/mod.ts";
 import { portConflictOf } from "./port_conflict.ts";
 import type { Supervision } from "./supervision.ts";
@@ -19,9 +17,8 @@ export function reportExit(
   const ended = core.instance(id);
   const ran = ended && deployed.release(id.service, ended.release);
   const lacksLease = supervisor.lacksLease(id.service, ran);
-  const hasShortLease = ran !== undefined && leaseMsOf(ran.package) < LEASE_MS;
   if (ended?.state !== "draining") supervisor.stalls.onFailure(id.service);
-  const explained = { ...status, conflict, isOutOfMemory, lacksLease, hasShortLease };
+  const explained = { ...status, conflict, isOutOfMemory, lacksLease };
   supervisor.apply(core.onExit(id, pid, explained, supervisor.now()));
   // The core keeps the slot, with the reason, only if the instance is to start again.
   const view = core.instance(id);
@@ -33,10 +30,6 @@ export function reportExit(
   }
   supervisor.options.onCrash?.(id, release, view.reason);
   supervisor.usedServices.onCrash(id.service, usedServicesOf(release.package));
-}
-
-function leaseMsOf(sha256: string): number {
-  return orElse(() => dataSettings(packageManifest(sha256))?.failoverAfterMs, undefined) ?? LEASE_MS;
 }
 
 function listingConflictOf(supervisor: Supervision, id: InstanceId): ResourceConflict | undefined {

@@ -188,14 +188,17 @@ function followLease(service: string): () => boolean {
   const fence = process.env[FENCE_VARIABLE];
   if (fence === undefined) return () => true;
   const file = PermitFile.open(service);
-  const { unacknowledgedMs } = leaseTiming((file?.read() ?? file?.read())?.leaseMs);
   let untilMs = 0;
+  let leaseMs: number | undefined;
   return () => {
     // A read returns undefined if the agent writes the file at that moment, so this reads once more.
     const permit = file?.read() ?? file?.read();
-    if (permit !== undefined) untilMs = permit.fence === Number(fence) ? permit.untilMs : 0;
+    if (permit !== undefined) {
+      untilMs = permit.fence === Number(fence) ? permit.untilMs : 0;
+      leaseMs = permit.leaseMs;
+    }
     if (untilMs - bootMs() <= LEASE_MARGIN_MS) return false;
-    dieAt(untilMs === ENDLESS_MS ? bootMs() + unacknowledgedMs : untilMs);
+    dieAt(untilMs === ENDLESS_MS ? bootMs() + leaseTiming(leaseMs).unacknowledgedMs : untilMs);
     return true;
   };
 }

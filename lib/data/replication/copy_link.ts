@@ -10,8 +10,10 @@ import { type BatchCounters, isUnsent } from "./sent_log.ts";
 
 /** A follower that needs longer than this for a batch, or is silent this long, is removed from the in-sync set. */
 export const SLOW_MS = 2 * SECOND;
-/** The heartbeat interval of an idle link. */
-export const HEARTBEAT_MS = 4 * SECOND;
+/** The heartbeat interval of an idle link. A follower suspects an owner that is silent for the shortest lease. */
+const HEARTBEAT_MS = 1500 * MS;
+/** The longest heartbeat interval of a working owner, which is that of the previous release. */
+export const HEARTBEAT_MS_MAX = 4 * SECOND;
 /** The maximum time that a write waits for a copy that makes no progress. */
 export const SYNC_MS_MAX = 10 * SECOND;
 /** The maximum time that a write waits for a read of the owner's folder that makes no progress. */
@@ -218,9 +220,7 @@ export class CopyLink {
 
   /** Whether the follower has yet to learn that it has joined or left the in-sync set, or has not answered for long. */
   #needsHeartbeat(): boolean {
-    // The follower suspects an owner that is silent for a whole lease, so a short lease needs earlier heartbeats.
-    const intervalMs = Math.min(HEARTBEAT_MS, (this.owner.ports.settings()?.failoverAfterMs ?? Infinity) / 3);
-    return this.#toldInSync !== this.owner.isInSync(this.id!) || this.#nowMs() - this.answeredAtMs >= intervalMs;
+    return this.#toldInSync !== this.owner.isInSync(this.id!) || this.#nowMs() - this.answeredAtMs >= HEARTBEAT_MS;
   }
 
   /** Keeps this owner from overwriting writes that its disk has lost. Throws if they come from a later owner. */

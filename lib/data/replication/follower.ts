@@ -1,6 +1,7 @@
 import { CellError, isDiskFull, KeyedMutex, Notifier, toCellError, withReason } from "../../base/mod.ts";
+import { dataPolicy } from "../../package/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import { HEARTBEAT_MS, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
+import { HEARTBEAT_MS_MAX, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import type { HistoryPoint } from "./owner_record.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts, SessionHeader } from "./ports.ts";
 import { hasSuccessorGoneBack } from "./progress.ts";
@@ -34,12 +35,12 @@ export class Follower implements CopyPeer {
 
   /** Whether an owner has contacted this follower recently. */
   get hasOwner(): boolean {
-    return this.ports.clock.steadyMs() - this.#heardAtMs < 3 * HEARTBEAT_MS;
+    return this.ports.clock.steadyMs() - this.#heardAtMs < 3 * HEARTBEAT_MS_MAX;
   }
 
   /** Whether the owner's last message reported this copy as in sync, and no heartbeat is overdue. */
   get isInSync(): boolean {
-    return this.#isInSync && this.ports.clock.steadyMs() - this.#heardAtMs < HEARTBEAT_MS + SLOW_MS;
+    return this.#isInSync && this.ports.clock.steadyMs() - this.#heardAtMs < HEARTBEAT_MS_MAX + SLOW_MS;
   }
 
   /**
@@ -52,8 +53,9 @@ export class Follower implements CopyPeer {
 
   /** The time since the owner was last heard, if this copy was in sync then; otherwise 0. */
   get ownerSilenceMs(): number {
-    const mayTakeOver = this.#isInSync && this.ports.settings()?.failover !== "manual";
-    return mayTakeOver ? this.ports.clock.steadyMs() - this.#heardAtMs : 0;
+    const settings = this.ports.settings();
+    const isManual = settings !== undefined && dataPolicy(settings).failover === "manual";
+    return this.#isInSync && !isManual ? this.ports.clock.steadyMs() - this.#heardAtMs : 0;
   }
 
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {

@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
+import { dataPolicy, type PolicyKeys } from "../../package/mod.ts";
 import { SLOW_MS } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
-import { type CopySettings, firstRecord } from "./owner_record.ts";
+import { firstRecord } from "./owner_record.ts";
 
 const STATE = { id: "a", dataId: "data", history: 1, epoch: 1, fence: 1, role: "owner", isForced: false } as const;
 const RECORD = {
@@ -10,7 +11,7 @@ const RECORD = {
   waiver: null,
 };
 const SLOW = { id: "b", node: "bob", lagMs: SLOW_MS, hasCaughtUp: false, answeredAtMs: 0 };
-const STAY_UP: CopySettings = { copies: 2, stayUp: true };
+const STAY_UP: PolicyKeys = { copies: 2, stayUp: true };
 
 test.each([
   ["stays while it receives a long batch", STAY_UP, { isSilent: false, error: undefined }, 2],
@@ -18,5 +19,5 @@ test.each([
   ["leaves if it fails", STAY_UP, { isSilent: false, error: "its disk is full" }, 1],
   ["leaves with min_copies = 1", { ...STAY_UP, minCopies: 1 }, { isSilent: false, error: undefined }, 1],
 ])("with stay_up, a slow last follower %s", (_, settings, link, count) => {
-  expect(nextInSync(RECORD, [{ ...SLOW, ...link }], ["ann", "bob"], settings)).toHaveLength(count);
+  expect(nextInSync(RECORD, [{ ...SLOW, ...link }], ["ann", "bob"], dataPolicy(settings))).toHaveLength(count);
 });

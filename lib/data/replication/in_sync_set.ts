@@ -1,18 +1,19 @@
+import type { DataPolicy } from "../../package/mod.ts";
 import { type CopyLink, SLOW_MS } from "./copy_link.ts";
-import { type CopyName, type CopySettings, minCopiesOf, type OwnerRecord } from "./owner_record.ts";
+import type { CopyName, OwnerRecord } from "./owner_record.ts";
 
 type Link = Pick<CopyLink, "id" | "node" | "lagMs" | "hasCaughtUp" | "answeredAtMs" | "isSilent" | "error">;
 
 /**
  * Computes the next in-sync set. Copies that have caught up join it. A slow or lost copy leaves, unless fewer than
  * `minCopies` would remain: then no write is confirmed anyway, and the copy may still take over. An unwanted copy
- * leaves once all wanted copies are in the set. With `stay_up`, the last follower stays while it receives a long batch.
+ * leaves once all wanted copies are in the set.
  */
 export function nextInSync(
   record: OwnerRecord,
   links: readonly Link[],
   wanted: readonly string[],
-  settings: CopySettings,
+  { minCopies, awaitsBusyFollower }: DataPolicy,
 ): CopyName[] {
   const linkOf = ({ id, node }: CopyName): Link | undefined =>
     links.find((link) => link.node === node && (link.id ?? id) === id);
@@ -26,8 +27,8 @@ export function nextInSync(
   const others = record.inSync.filter((copy) => !chosen.includes(copy)).sort((one, other) =>
     answeredAtMs(other) - answeredAtMs(one)
   );
-  const kept = [...chosen, ...others.slice(0, Math.max(0, minCopiesOf(record, settings) - chosen.length))];
-  if (kept.length === 1 && settings.stayUp && settings.minCopies === undefined) {
+  const kept = [...chosen, ...others.slice(0, Math.max(0, minCopies - chosen.length))];
+  if (kept.length === 1 && awaitsBusyFollower) {
     const isReceiving = (copy: CopyName): boolean => {
       const link = linkOf(copy);
       return link !== undefined && !link.isSilent && link.error === undefined && wanted.includes(copy.node);

@@ -12,7 +12,9 @@
  *
  * **The set changes by compare-and-swap** (`owner_record.ts`). Writes wait for a new copy even before the owner adds
  * it, and for a lost copy until the owner has removed it. While the outcome of a swap is unknown, writes wait for the
- * copies of both sets.
+ * copies of both sets. A set without followers forbids a failover, so the owner proposes it only after it has heard the
+ * store since its last follower fell silent, and withdraws it if no answer comes. Followers never take over against it,
+ * because they cannot know whether the owner has answered alone.
  *
  * **Only an in-sync copy takes over** (`core/`). It first stops accepting batches, so the old owner can confirm
  * nothing more. Then it raises the epoch. The lease keeps the old owner from answering reads.
@@ -51,12 +53,10 @@
  * - Files that may hold writes which the owner lacks are set aside before a batch changes them.
  */
 export {
-  type CopySettings,
   type CopyState,
   counterOfOwner,
   type HistoryPoint,
   isReserved,
-  minCopiesOf,
   type OwnerRecord,
   type Position,
   type Span,

@@ -1,11 +1,12 @@
 import { alignedDelayMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { dataPolicy } from "../../package/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { Claim } from "./claim.ts";
 import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
-import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
+import { isIrreplaceable, isReserved, isSame, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 import { followersProgress, PROGRESS_MS } from "./progress.ts";
 import type { RecentBatches } from "./recent_batches.ts";
@@ -99,8 +100,8 @@ export class Owner implements LinkOwner {
     const { ports, record } = this;
     const successor = ports.successor();
     const ready = record.inSync.filter(({ node }) => !this.links.get(node)?.isSilent);
-    return ready.some(({ node }) => node === successor) && ready.length >= minCopiesOf(record, ports.settings()!) &&
-      ports.leaseState() !== "none";
+    const { minCopies } = dataPolicy(ports.settings()!, record);
+    return ready.some(({ node }) => node === successor) && ready.length >= minCopies && ports.leaseState() !== "none";
   }
 
   /**
@@ -255,7 +256,7 @@ export class Owner implements LinkOwner {
   #confirm(): void {
     if (this.#waiters.length === 0 || this.isSuperseded) return;
     const settings = this.ports.settings()!;
-    if (this.#possible.some((record) => record.inSync.length < minCopiesOf(record, settings))) return;
+    if (this.#possible.some((record) => record.inSync.length < dataPolicy(settings, record).minCopies)) return;
     if (this.#lacksMark()) return;
     const confirmed = Math.min(...this.#possible.map((record) => this.#syncedOn(record)));
     this.#confirmed = Math.max(this.#confirmed, confirmed);
@@ -331,16 +332,17 @@ export class Owner implements LinkOwner {
       ...new Set([ports.nodeId(), ...inSyncNodes, ...this.links.keys()]),
     ]);
     const followers = [...wanted, ...inSyncNodes].filter((node) => node !== ports.nodeId());
-    const isAlone = followers.length === 0 && minCopiesOf(record, settings) === 1;
+    const policy = dataPolicy(settings, record);
+    const isAlone = followers.length === 0 && policy.minCopies === 1;
     // A worker that is alone confirms writes by itself. That has to end before a follower's first batch is read.
     if (this.#reservation.current?.isAlone && !isAlone) await this.#reservation.save(record, false);
     if (this.#isClosed || this.isSuperseded) return;
     this.#linkTo(followers);
     // Batches wait for the mark, so the mark must not wait for a new copy to catch up.
-    const inSync = this.#lacksMark() ? record.inSync : nextInSync(record, [...this.links.values()], wanted, settings);
+    const inSync = this.#lacksMark() ? record.inSync : nextInSync(record, [...this.links.values()], wanted, policy);
     // A reservation lasts until a second copy has caught up, which may take long.
     const isOnlyCopy = inSync.length === 1 && (isReserved(record) || followers.length === 0);
-    const reserves = this.#store !== undefined && ports.reservationCause(settings, isOnlyCopy) !== undefined;
+    const reserves = this.#store !== undefined && ports.policy(settings, { isOnlyCopy }).reservedFor !== undefined;
     if (isReserved(record) && !reserves && !(await this.#dropReservation() && ports.leaseState() === "enforced")) {
       return;
     }
@@ -353,7 +355,7 @@ export class Owner implements LinkOwner {
       inSync,
       waiver: settings.copies === 1
         ? "new"
-        : inSync.length >= Math.max(2, settings.minCopies ?? 0)
+        : inSync.length >= Math.max(2, dataPolicy(settings).minCopies)
         ? null
         : record.waiver,
       isComplete: inSync.length >= settings.copies,
@@ -397,6 +399,8 @@ export class Owner implements LinkOwner {
     const before = this.#possible;
     this.#possible = before.some((record) => isSame(record, next)) ? before : [...before, next];
     void this.#syncOwn();
+    // Followers also seem silent to an owner that receives nothing. Its record would forbid the failover that it needs.
+    if (this.#dropsLastFollower(next)) await this.#store!.read();
     for (const untilMs = clock.steadyMs() + SLOW_MS; !this.#hasAllWrites(next) && clock.steadyMs() < untilMs;) {
       await clock.wait(untilMs - clock.steadyMs(), this.#progressed, this.#progressed.count);
     }
@@ -426,7 +430,23 @@ export class Owner implements LinkOwner {
       return this.#revision;
     }
     await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next) });
-    return this.#store === undefined ? 0 : await this.#store.swap(this.#revision, next);
+    if (this.#store === undefined) return 0;
+    if (!this.#dropsLastFollower(next)) return await this.#store.swap(this.#revision, next);
+    // The id keeps a late withdrawal from undoing a later attempt, after which this owner has answered alone.
+    const proposed = { ...next, attempt: this.ports.randomId() };
+    try {
+      return await this.#store.swap(this.#revision, proposed);
+    } catch (error) {
+      // Writes still wait for the followers, so they may take over. Only this owner knows that.
+      await this.#store.replace(proposed, this.record);
+      throw error;
+    }
+  }
+
+  /** Whether `next` goes to the store, and leaves no follower there that could take over. */
+  #dropsLastFollower(next: OwnerRecord): boolean {
+    const isInStore = this.#store !== undefined && this.#reservation.current === undefined;
+    return isInStore && this.record.inSync.length > 1 && next.inSync.length === 1;
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The store's record of a service's data, and the rules for who may own it. These functions are pure. */
-import type { DataSettings } from "../../package/mod.ts";
+import { dataPolicy, type PolicyKeys } from "../../package/mod.ts";
 
 /** The `OwnerRecord.store` of a takeover that the store has not recorded yet. */
 export const NO_STORE = "";
@@ -7,11 +7,6 @@ export const NO_STORE = "";
 export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
 /** The record keeps this many failovers. They share one disk block with the spans of `recorded_spans.ts`. */
 const FAILOVERS_MAX = 3;
-
-/** The keys of `[cell.data]` that decide about ownership. */
-export type CopySettings =
-  & Pick<DataSettings, "copies" | "minCopies">
-  & Partial<Pick<DataSettings, "failover" | "failoverAfterMs" | "stayUp">>;
 
 /**
  * Identifies a copy by a random id and its node. A restored or damaged copy gets a new id, and so leaves the in-sync
@@ -60,6 +55,8 @@ export interface OwnerRecord {
   readonly failovers?: readonly Failover[] | undefined;
   /** The positions that the owners may have sent in some epochs, oldest first (`recorded_spans.ts`). */
   readonly sent?: readonly Span[] | undefined;
+  /** A random id of the write that has dropped the last follower, by which its owner can withdraw it. */
+  readonly attempt?: string | undefined;
   /**
    * The state of the ownership. "released": the program has exited, and all copies are complete. "detached": the
    * service has since run without replication.
@@ -164,12 +161,6 @@ export function firstUnusedEpoch(record: OwnerRecord, state: CopyState | undefin
   return record.owner === state?.id && !isReserved(record) ? Math.max(state.epoch + 1, record.epoch) : undefined;
 }
 
-/** The number of in-sync copies that a write needs. */
-export function minCopiesOf({ waiver }: OwnerRecord, { copies, minCopies, stayUp }: CopySettings): number {
-  if (waiver === "takeover") return 1;
-  return minCopies ?? (waiver === "new" || stayUp ? 1 : Math.min(2, copies));
-}
-
 /**
  * Whether the owner must sync its own disk for each write. It must if it may resume as the owner after a crash, or if
  * only one other disk has the write.
@@ -185,12 +176,13 @@ export function needsOwnSync({ store, inSync, hasUnprotected }: OwnerRecord): bo
  */
 export function canReplaceOwner(
   record: OwnerRecord,
-  settings: CopySettings,
+  settings: PolicyKeys,
   isAble: (node: string) => boolean,
   isRunning: boolean,
 ): boolean {
   const followers = record.inSync.filter(({ id, node }) => id !== record.owner && isAble(node));
-  return !record.hasUnprotected && followers.length >= (isRunning ? Math.max(2, minCopiesOf(record, settings)) : 1);
+  const needed = isRunning ? Math.max(2, dataPolicy(settings, record).minCopies) : 1;
+  return !record.hasUnprotected && followers.length >= needed;
 }
 
 /** Whether the owner acknowledges writes that no follower has. */

@@ -1,16 +1,9 @@
 import type { Notifier } from "../../base/mod.ts";
 import type { ReplicaSurroundings } from "../../fleet/core/mod.ts";
+import type { PolicyKeys } from "../../package/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import type {
-  CopySettings,
-  CopyState,
-  HistoryPoint,
-  OwnerRecord,
-  Position,
-  Span,
-  StoredRecord,
-} from "./owner_record.ts";
+import type { CopyState, HistoryPoint, OwnerRecord, Position, Span, StoredRecord } from "./owner_record.ts";
 
 /** The clocks and the timer that a replica uses. */
 export interface Clock {
@@ -20,7 +13,7 @@ export interface Clock {
   wait(ms: number, notifier: Notifier, seen: number): Promise<void>;
 }
 
-/** Reads and writes a service's `OwnerRecord` in the Raft store. Both methods throw if no majority answers. */
+/** Reads and writes a service's `OwnerRecord` in the Raft store. All methods throw if no majority answers. */
 export interface RecordStore {
   read(): Promise<StoredRecord>;
   /**
@@ -28,6 +21,8 @@ export interface RecordStore {
    * A call that throws may still have written it.
    */
   swap(revision: number, record: OwnerRecord): Promise<number | undefined>;
+  /** Writes `record` if the store has exactly `written`, whose revision the caller has not learned. */
+  replace(written: OwnerRecord, record: OwnerRecord): Promise<void>;
 }
 
 /** The first message of an owner to a follower. */
@@ -134,7 +129,7 @@ export interface ReplicaPorts extends ReplicaSurroundings {
   readonly disk: CopyDisk;
   peer(node: string): CopyPeer;
   /** Returns the service's `[cell.data]` settings, or undefined while no release on this node has them. */
-  settings(): CopySettings | undefined;
+  settings(): PolicyKeys | undefined;
   /** Whether the disk of the data folder has too little room for further writes. */
   isDiskFull(): boolean;
   /** Whether a process of the service is running on this node. */

@@ -378,9 +378,8 @@ test("an owner still knows the last batch of a follower that has refused many si
   expect(ann.replica!.owner!.recentBatches.isUnsent("bob, after a rejoin", bob.platter.position!)).toBe(false);
 });
 
-test("with a short lease, an idle owner is never silent for half of it", async () => {
+test("an idle owner is never silent for half of the shortest lease", async () => {
   const { world, bob } = await started(3);
-  world.settings.failoverAfterMs = 5 * SECOND;
   world.callRate = 0;
   let longestMs = 0;
   for (let turn = 0; turn < 40; turn++) {

@@ -1,5 +1,6 @@
 /** The rules for data that is reserved for its owner. `mod.ts` has the order of the transitions. */
 import type { Exemption } from "../../fleet/core/mod.ts";
+import { dataPolicy } from "../../package/mod.ts";
 import { isReserved, type OwnerRecord, type Reservation, type StoredRecord } from "./owner_record.ts";
 import type { CopyDisk, ReplicaPorts } from "./ports.ts";
 
@@ -14,7 +15,8 @@ export function exemptionOf({ disk, settings }: ReplicaPorts): Exemption | undef
   const reservation = reservationOf(disk);
   if (reservation === undefined && !disk.state?.isForced) return undefined;
   // A new release's minimum holds before the owner has stored it.
-  return { fence: disk.state!.fence, isAlone: reservation?.isAlone === true && (settings()?.minCopies ?? 1) === 1 };
+  const { minCopies } = dataPolicy(settings() ?? { copies: 1 }, { waiver: "new" });
+  return { fence: disk.state!.fence, isAlone: reservation?.isAlone === true && minCopies === 1 };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Warnings for commands that leave a service with fewer copies of its data than `[cell.data]` asks for. */
 import { counted } from "../../base/mod.ts";
-import type { DataSettings } from "../../package/mod.ts";
+import { dataPolicy, type DataSettings } from "../../package/mod.ts";
 import type { FleetNode, KeptService } from "../../service/agent_api/mod.ts";
 
 /** The advice for a service that depends on nodes which could not replace its owner. */
@@ -20,11 +20,10 @@ export function fewNodesWarnings(
   settings: DataSettings,
 ): string[] {
   const { copies, stayUp, failover } = settings;
-  const minCopies = settings.minCopies ?? (stayUp ? 1 : undefined);
-  const hasDefaults = [stayUp, failover, minCopies].every((value) => value === undefined);
+  const hasDefaults = [stayUp, failover, settings.minCopies].every((value) => value === undefined);
   const count = Math.max(nodes.length - unfit.length, 1);
-  const needed = minCopies ?? Math.min(held.length, copies, 2);
-  const loss = minCopies === 1
+  const needed = dataPolicy(settings, { waiver: held.length < 2 ? "new" : null }).minCopies;
+  const loss = dataPolicy(settings).minCopies === 1
     ? "The owner goes on alone without the other, but the loss of the owner"
     : "The loss of either";
   return [

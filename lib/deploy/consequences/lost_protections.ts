@@ -1,8 +1,8 @@
 import { parseDurationMs } from "../../base/mod.ts";
 import { CAPSID_DEFAULTS, type CapsidSettings } from "../../host/sandbox/mod.ts";
 import {
+  dataPolicy,
   defaultDataSettings,
-  MIN_COPIES_DEFAULT,
   stricterAddresses,
   stricterCallers,
   stricterNetwork,
@@ -42,7 +42,9 @@ const RULES: Readonly<Record<string, Rule>> = {
   "capsid.read": { isLoosened: by((text) => listOf(text) ?? [], stricterPaths) },
   "capsid.write": { isLoosened: by((text) => listOf(text) ?? [], stricterPaths) },
   "data.copies": { isLoosened: by((text) => Number(text ?? defaultDataSettings().copies), Math.max) },
-  "data.min_copies": { isLoosened: by((text) => Number(text ?? MIN_COPIES_DEFAULT), Math.max) },
+  "data.min_copies": {
+    isLoosened: by((text) => Number(text ?? dataPolicy(defaultDataSettings()).minCopies), Math.max),
+  },
   "data.backup": { isLoosened: isRemoved, removal: "loses its backup, because [cell.data] names none" },
   "data.backup_keep": {
     isLoosened: by((text) => text === null ? defaultDataSettings().backupKeepMs : parseDurationMs(text)!, Math.max),

@@ -1,5 +1,5 @@
 import { nameList } from "../../base/mod.ts";
-import { type DataSettings, dataSettings } from "../../package/mod.ts";
+import { dataPolicy, type DataSettings, dataSettings } from "../../package/mod.ts";
 import type { NodeExposure } from "../../service/agent_api/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
@@ -29,6 +29,5 @@ export function homeMajorityWarning(services: readonly string[], nodes: readonly
 }
 
 function failsOver(data: DataSettings | undefined): boolean {
-  if (data === undefined || data.copies === 1) return false;
-  return data.failover === "automatic" || (data.failover === undefined && !data.stayUp);
+  return data !== undefined && dataPolicy(data, { futileFailover: "only public node" }).reservedFor === undefined;
 }

@@ -286,7 +286,7 @@ export class FleetCore implements FleetState {
     this.#endorser.reclaim(service, this.context);
     const plan = this.plan(service);
     const local = host.view(service);
-    this.#silentOwners.follow(service, plan?.releases.length ? plan.size.where : [], startMs);
+    this.#silentOwners.follow(service, plan !== undefined && plan.releases.length > 0 && plan.size.hasCopies, startMs);
     if (plan === undefined) {
       this.#reconcilers.delete(service);
       this.#returns.delete(service);

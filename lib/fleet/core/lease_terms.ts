@@ -1,4 +1,4 @@
-import type { ReservationCause, ReservationSettings } from "./futile_failover.ts";
+import type { DataPolicy, DataSituation, PolicyKeys } from "../../package/mod.ts";
 
 /** The terms on which a worker runs without a lease, because no other node may take over. */
 export interface Exemption {
@@ -10,12 +10,8 @@ export interface Exemption {
 /** "held": the store has recently renewed this node's lease. "enforced": no worker can outlive that lease, either. */
 export type LeaseState = "none" | "held" | "enforced";
 
-/** The lease that a service's settings ask for. */
-export interface AskedLease {
-  readonly leaseMs: number;
-  /** Whether the worker may be restarted now, to replace a lease of another length. */
-  readonly mayReplace: boolean;
-}
+/** The length of the lease that a service asks for. "shortest": as short as this machine's stalls allow. */
+export type AskedLease = number | "shortest" | "as before";
 
 /** How a copy of a service's data sees the placement and the lease. */
 export interface ReplicaSurroundings {
@@ -28,8 +24,8 @@ export interface ReplicaSurroundings {
   hasLiveCopy(node: string): boolean;
   /** Whether a node meets the service's conditions, and is not drained. */
   mayRunOn(node: string): boolean;
-  /** Why to reserve the data, if at all. `isOnlyCopy` means that no follower is in sync, and none is about to be. */
-  reservationCause(settings: ReservationSettings, isOnlyCopy: boolean): ReservationCause | undefined;
+  /** Like `dataPolicy`, with what this node knows of the cluster. */
+  policy(keys: PolicyKeys, situation: Omit<DataSituation, "futileFailover">): DataPolicy;
   /** The node to which a move, a drain or a new condition sends the service, once placement has chosen it. */
   successor(): string | undefined;
   /** The highest epoch in which another node reports that it owns the data; 0 if none does. */

@@ -41,7 +41,6 @@ export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";
 export type { ServiceStatusReport } from "./service_status_report.ts";
 export type { Extensions, ExtensionType } from "./extensions.ts";
 export { isPublicNode } from "./first_data_node.ts";
-export type { FutileFailover, ReservationCause, ReservationSettings } from "./futile_failover.ts";
 export type { AskedLease, Exemption, LeaseState, ReplicaSurroundings } from "./lease_terms.ts";
 export { LAPTOP_LABEL } from "./node_absences.ts";
 export { ROLLBACK_LABEL } from "./rollback_trial.ts";

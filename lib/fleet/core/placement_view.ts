@@ -1,7 +1,8 @@
 import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
 import { fits, type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
-import { type FutileFailover, futileFailover } from "./futile_failover.ts";
+import type { FutileFailover } from "../../package/mod.ts";
+import { futileFailover } from "./futile_failover.ts";
 import { preferredOwnerOf } from "./preferred_owner.ts";
 import type { DesiredState, Plan } from "./service_plan.ts";
 import { desiredStateOf } from "./service_planner.ts";

@@ -1,9 +1,11 @@
-import { CellError, holdsWithin, Notifier, SECOND, toCellError, withReason } from "../../base/mod.ts";
+import { CellError, holdsWithin, LEASE_MS, Notifier, SECOND, toCellError, withReason } from "../../base/mod.ts";
 import { PermitFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../store/client/mod.ts";
 import { bootMs } from "../../host/sys/mod.ts";
 import type { AskedLease, Exemption, LeaseState } from "../core/mod.ts";
+import { storedMachineLease } from "./last_stall_file.ts";
+import type { MachineLease } from "./machine_lease.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
 import { askStore } from "./lease_store_requests.ts";
 import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
@@ -38,9 +40,14 @@ export class LeaseManager {
   readonly #entries = new Map<string, Entry>();
   readonly #stepped = new Notifier();
   #client: Promise<StoreClient> | undefined;
+  readonly #machineLease: MachineLease;
   #isEnding = false;
+  /** Whether the agent is about to execute another binary. */
+  #isRestarting = false;
 
-  constructor(private readonly options: LeaseManagerOptions) {}
+  constructor(private readonly options: LeaseManagerOptions) {
+    this.#machineLease = storedMachineLease(options.log);
+  }
 
   /** Resumes lease renewal for the workers that the previous agent left running. */
   begin(): void {
@@ -76,7 +83,6 @@ export class LeaseManager {
   exempt(service: string, exemption: Exemption | undefined): void {
     const entry = this.#entries.get(service);
     if (entry === undefined) return;
-    entry.renewer.asked = this.options.askedLease(service);
     if (entry.renewer.exempt(exemption, bootMs())) this.#schedule(service, entry, 0);
   }
 
@@ -106,7 +112,6 @@ export class LeaseManager {
     const renewer = this.#entries.get(service)?.renewer;
     if (renewer === undefined || !renewer.isWanted || this.holds(service)) return undefined;
     if (renewer.failure !== undefined) return renewer.failure;
-    if (renewer.isReplacing) return "it takes a new lease, because failover_after has changed";
     if (renewer.hasPermit) return "it was not renewed in time. The store or this machine may be overloaded";
     return renewer.otherOwner === undefined ? undefined : `the lease of ${renewer.otherOwner} has not ended yet`;
   }
@@ -128,15 +133,27 @@ export class LeaseManager {
   }
 
   /**
-   * Renews this node's leases at once, before a step that interrupts the connection to the store. Resolves when each
-   * lease is renewed or lost, or after `timeoutMs`.
+   * Renews this node's leases at once. Resolves when each lease is renewed or lost, or after `timeoutMs`.
    */
   async renewAll(timeoutMs: number): Promise<void> {
     for (const [service, entry] of this.#entries) {
       entry.renewer.renewEarly(bootMs());
       this.#schedule(service, entry, 0);
     }
-    await this.#until(() => !this.#entries.values().some(({ renewer }) => renewer.owesRenewal), timeoutMs);
+    const isOwed = ({ renewer }: Entry): boolean => renewer.owesRenewal || renewer.isLengthening;
+    await this.#until(() => !this.#entries.values().some(isOwed), timeoutMs);
+  }
+
+  /** Like `renewAll`, with the longest leases, so that a slow restart of the agent moves no data. `resume` ends that. */
+  async beforeRestart(timeoutMs: number): Promise<void> {
+    this.#isRestarting = true;
+    for (const { renewer } of this.#entries.values()) renewer.askedMs = LEASE_MS;
+    await this.renewAll(timeoutMs);
+  }
+
+  /** Call it if the restart has failed. */
+  resume(): void {
+    this.#isRestarting = false;
   }
 
   /**
@@ -179,7 +196,8 @@ export class LeaseManager {
     const { renewer } = entry;
     const nowMs = bootMs();
     entry.slot.restore();
-    renewer.asked = this.options.askedLease(service);
+    const asked = this.#isRestarting ? LEASE_MS : this.options.askedLease(service);
+    renewer.askedMs = this.#machineLease.lengthOf(asked, renewer.isExempt, Date.now());
     const request = renewer.next(nowMs);
     if (request !== undefined) void this.#send(service, entry, request);
     if (renewer.isOver) this.#drop(service, entry);
@@ -201,12 +219,21 @@ export class LeaseManager {
   #guarded(service: string, entry: Entry, reply?: StoreReply): void {
     if (this.#entries.get(service) !== entry) return;
     try {
-      if (reply !== undefined) entry.renewer.onReply(reply, bootMs());
+      if (reply !== undefined) this.#onStall(entry.renewer.onReply(reply, bootMs()));
       this.#step(service, entry);
     } catch (error) {
       this.options.log(`error: ${service}: keeping its lease: ${toCellError(error).message}`);
       this.#schedule(service, entry, SECOND);
     }
+  }
+
+  #onStall(stallMs: number): void {
+    const leaseMs = this.#machineLease.onStall(stallMs, Date.now());
+    if (leaseMs === undefined) return;
+    this.options.log(
+      `warn: a renewal was ${(stallMs / SECOND).toFixed(1)} s late, so this node's data now fails over after ` +
+        `${leaseMs / SECOND} s. Each day without a stall takes a second off`,
+    );
   }
 
   async #send(service: string, entry: Entry, request: StoreRequest): Promise<void> {

@@ -1,59 +1,104 @@
 /** The renewer's other behaviour is tested against the real store, in `partitions.test.ts`. */
-import { expect, mock, test } from "bun:test";
+import { expect, test } from "bun:test";
 import type { Permit } from "../../host/home/mod.ts";
-import { LEASE_MS, LeaseRenewer, PERMIT_MS } from "./lease_renewer.ts";
+import { LEASE_MS, LeaseRenewer, PERMIT_MS, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
-const RENEWED = { key: { lease: 3, fence: 7, owner: "attic" }, granted: { lease: 3, leaseMs: LEASE_MS } };
+const LONG: Permit = { lease: 3, fence: 7, untilMs: PERMIT_MS };
+const SHORT: Permit = { lease: 3, leaseMs: 5000, fence: 7, untilMs: 4000 };
+const RENEWAL: StoreRequest = { kind: "renew", lease: 3, keyFence: 7 };
+
+function renewed(lease: number, leaseMs: number): StoreReply {
+  return { key: { lease, fence: 7, owner: "attic" }, granted: { lease, leaseMs } };
+}
+
+/** A wanted renewer with a running worker, and the permits that it writes. */
+function withWorker(inherited: Permit, mayShorten = true): { renewer: LeaseRenewer; written: Permit[] } {
+  const written: Permit[] = [];
+  const renewer = new LeaseRenewer({
+    write: (permit) => void written.push(permit),
+    setSoleCopy() {},
+    isBounded: () => true,
+    mayShorten: () => mayShorten,
+    vacate: () => false,
+    clear() {},
+  }, inherited);
+  renewer.isWanted = true;
+  return { renewer, written };
+}
+
+/** Answers the renewals of the long lease at once. Returns the first other request and its time, within a minute. */
+function renewUntilExchange(renewer: LeaseRenewer): { request: StoreRequest; atMs: number } | undefined {
+  for (let atMs = 0; atMs < 60_000; atMs += 100) {
+    const request = renewer.next(atMs);
+    if (request?.kind === "renew") renewer.onReply(renewed(3, LEASE_MS), atMs);
+    else if (request !== undefined) return { request, atMs };
+  }
+  return undefined;
+}
 
 test("an early renewal is not satisfied by a request that was already in flight", () => {
-  const slot = { write() {}, setSoleCopy() {}, isBounded: () => true, vacate: () => false, clear() {} };
-  const renewer = new LeaseRenewer(slot, { lease: 3, fence: 7, untilMs: PERMIT_MS });
-  renewer.isWanted = true;
-  expect(renewer.next(100)).toEqual({ kind: "renew", lease: 3 });
+  const { renewer } = withWorker(LONG);
+  expect(renewer.next(100)).toEqual(RENEWAL);
   renewer.renewEarly(200);
-  renewer.onReply(RENEWED, 300);
-  expect([renewer.owesRenewal, renewer.next(300)]).toEqual([true, { kind: "renew", lease: 3 }]);
-  renewer.onReply(RENEWED, 400);
+  renewer.onReply(renewed(3, LEASE_MS), 300);
+  expect([renewer.owesRenewal, renewer.next(300)]).toEqual([true, RENEWAL]);
+  renewer.onReply(renewed(3, LEASE_MS), 400);
   expect([renewer.owesRenewal, renewer.next(400)]).toEqual([false, undefined]);
   renewer.renewEarly(500);
-  expect([renewer.owesRenewal, renewer.next(500)]).toEqual([true, { kind: "renew", lease: 3 }]);
+  expect([renewer.owesRenewal, renewer.next(500)]).toEqual([true, RENEWAL]);
 });
 
 test("the permit follows the lease that the store has granted, whatever was asked for", () => {
-  const written: Permit[] = [];
-  const slot = {
-    write: written.push.bind(written),
-    setSoleCopy() {},
-    isBounded: () => true,
-    vacate: () => false,
-    clear() {},
-  };
-  const renewer = new LeaseRenewer(slot, { lease: 3, fence: 7, untilMs: 2000 });
-  renewer.isWanted = true;
+  const { renewer, written } = withWorker({ ...LONG, untilMs: 2000 });
+  renewer.askedMs = LEASE_MS;
   renewer.next(1000);
-  renewer.onReply({ ...RENEWED, granted: { lease: 3, leaseMs: 5000 } }, 1300);
-  expect(written).toEqual([{ lease: 3, leaseMs: 5000, fence: 7, untilMs: 5000 }]);
+  renewer.onReply(renewed(3, 5000), 1300);
+  expect(written).toEqual([{ ...SHORT, untilMs: 5000 }]);
 });
 
-test("a lease of another length is released before the next is claimed, and its permit's file stays", () => {
-  const clear = mock();
-  const slot = { write() {}, setSoleCopy() {}, isBounded: () => true, vacate: () => true, clear };
-  const renewer = new LeaseRenewer(slot, { lease: 3, fence: 7, untilMs: PERMIT_MS });
-  renewer.isWanted = true;
+test("a longer lease keeps the worker and its fence, and counts only once the key is attached to it", () => {
+  const { renewer, written } = withWorker(SHORT);
+  renewer.askedMs = LEASE_MS;
   renewer.next(100);
-  renewer.onReply(RENEWED, 200);
-  renewer.asked = { leaseMs: 5000, mayReplace: true };
-  expect([renewer.next(300), renewer.fenceAt(300)]).toEqual([{ kind: "revoke", lease: 3 }, undefined]);
-  renewer.onReply({ key: undefined }, 400);
-  expect(renewer.next(400)).toEqual({ kind: "claim", leaseMs: 5000 });
-  expect(clear).not.toHaveBeenCalled();
+  renewer.onReply(renewed(3, 5000), 100);
+  expect(renewer.next(100)).toEqual({ kind: "grant", leaseMs: LEASE_MS });
+  renewer.onReply({ key: undefined, granted: { lease: 9, leaseMs: LEASE_MS } }, 200);
+  expect([written.at(-1), renewer.isLengthening]).toEqual([{ ...SHORT, lease: 9, untilMs: 4100 }, true]);
+  expect(renewer.next(200)).toEqual({ ...RENEWAL, lease: 9 });
+  renewer.onReply(renewed(9, LEASE_MS), 300);
+  expect([written.at(-1), renewer.isLengthening]).toEqual([{ lease: 9, fence: 7, untilMs: 200 + PERMIT_MS }, false]);
 });
 
-test("a renewal of a short lease that has timed out is repeated at once", () => {
-  const slot = { write() {}, setSoleCopy() {}, isBounded: () => true, vacate: () => false, clear() {} };
-  const renewer = new LeaseRenewer(slot, { lease: 3, leaseMs: 5000, fence: 7, untilMs: 4000 });
-  renewer.isWanted = true;
+test("a shorter lease is asked for only when it covers the deadline that the worker has", () => {
+  const { renewer, written } = withWorker(LONG);
+  renewer.askedMs = 5000;
+  const { request, atMs } = renewUntilExchange(renewer)!;
+  expect(request).toEqual({ kind: "grant", leaseMs: 5000 });
+  expect(Math.max(...written.map(({ untilMs }) => untilMs)) - atMs).toBeWithin(3000, 4001);
+  expect(renewer.fenceAt(atMs)).toBe(7);
+});
+
+test("a worker that would not adapt to a shorter lease keeps its length", () => {
+  const { renewer, written } = withWorker(LONG, false);
+  renewer.askedMs = 5000;
+  expect([renewUntilExchange(renewer), written.at(-1)!.leaseMs]).toEqual([undefined, undefined]);
+});
+
+test("a renewal of a short lease that has timed out is repeated at once, and its answer tells the stall", () => {
+  const { renewer } = withWorker(SHORT);
+  renewer.next(0);
+  expect(renewer.onReply(renewed(3, 5000), 10)).toBe(0);
   renewer.next(500);
   renewer.onReply({ failure: "silence" }, 2500);
-  expect(renewer.next(2500)).toEqual({ kind: "renew", lease: 3 });
+  expect(renewer.next(2500)).toEqual(RENEWAL);
+  expect(renewer.onReply(renewed(3, 5000), 3500)).toBe(3000);
+});
+
+test("a node that hears no answers stops renewing when its permit ends, and goes on after an answer", () => {
+  const { renewer } = withWorker(SHORT);
+  renewer.next(2000);
+  renewer.onReply({ failure: "silence" }, 4000);
+  expect(renewer.next(4000)).toEqual({ kind: "look" });
+  renewer.onReply({ key: { lease: 3, fence: 7, owner: "attic" } }, 4100);
+  expect(renewer.next(4100)).toEqual(RENEWAL);
 });

@@ -1,7 +1,7 @@
 import { alignedDelayMs, LEASE_MS, leaseTiming, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { ENDLESS_MS, NO_LEASE, type Permit } from "../../host/home/mod.ts";
 import { OWNER_SHARE } from "../../store/kv/mod.ts";
-import type { AskedLease, Exemption, LeaseState } from "../core/mod.ts";
+import type { Exemption, LeaseState } from "../core/mod.ts";
 
 export { LEASE_MS };
 /** The longest permit. A permit lasts `OWNER_SHARE` of its lease, counted from when the renewal was requested. */
@@ -28,13 +28,16 @@ export interface OwnerKey {
  *
  * - "look" reads the key.
  * - "claim" gets a new lease, and creates the key with it unless the key exists.
- * - "renew" keeps the lease alive, then reads the key.
+ * - "grant" gets a new lease, and leaves the key alone.
+ * - "renew" keeps the lease alive, then reads the key. If this node's key with the fence `keyFence` is attached to another
+ *   lease, it moves the key to this one, unless the key has changed since that read.
  * - "revoke" ends the lease if the key is attached to it.
  */
 export type StoreRequest =
   | { readonly kind: "look" }
-  | { readonly kind: "claim"; readonly leaseMs: number }
-  | { readonly kind: "renew" | "revoke"; readonly lease: number };
+  | { readonly kind: "claim" | "grant"; readonly leaseMs: number }
+  | { readonly kind: "renew"; readonly lease: number; readonly keyFence: number }
+  | { readonly kind: "revoke"; readonly lease: number };
 
 /** A lease that the store has created or renewed, and the time for which it did so. */
 export interface GrantedLease {
@@ -56,6 +59,8 @@ export interface PermitSlot {
   write(permit: Permit): void;
   /** Whether no worker relies on a permit without a deadline. */
   isBounded(): boolean;
+  /** Whether a worker runs that adapts its times to a shorter lease. */
+  mayShorten(): boolean;
   /** See `PermitFile.setSoleCopy`. */
   setSoleCopy(fence: number | undefined): void;
   /** Withdraws the permit if no worker runs, so that none can begin; returns whether it did. */
@@ -72,8 +77,8 @@ export interface PermitSlot {
 export class LeaseRenewer {
   /** Whether the cluster's placement has chosen this node to run the service. */
   isWanted = false;
-  /** The lease that the service's settings ask for. The driver sets it before each `next`. */
-  asked: AskedLease = { leaseMs: LEASE_MS, mayReplace: false };
+  /** The length that the lease should have; undefined to keep it. The driver sets it before each `next`. */
+  askedMs: number | undefined;
   /** Why the last request has failed; undefined if it has not. */
   failure: string | undefined;
   /** The node that owned the key at the last read; undefined if the key was free or had this renewer's lease. */
@@ -86,8 +91,12 @@ export class LeaseRenewer {
   #leasedUntilMs = 0;
   /** The id of a lease that no worker uses any more and that must be revoked. */
   #spent: number | undefined;
-  /** Whether the permit's lease has another length than the settings ask for, and is given up for a new one. */
-  #isOutdated = false;
+  /** The length of the lease that the next request gets in exchange for the permit's. */
+  #exchangeMs: number | undefined;
+  /** The fence of the key, which an exempt worker's may precede. */
+  #keyFence: number | undefined;
+  /** When the first renewal was due that the store has not answered yet. */
+  #renewalDueAtMs = Infinity;
   #isFree = false;
   #sent: { readonly request: StoreRequest; readonly atMs: number } | undefined;
   #dueAtMs = 0;
@@ -115,22 +124,18 @@ export class LeaseRenewer {
     return this.#permit !== undefined;
   }
 
-  /** Whether this node gives its lease up, and then takes one of another length. */
-  get isReplacing(): boolean {
-    return this.#isOutdated;
+  /** Whether the lease has yet to get the greater length that is asked for. */
+  get isLengthening(): boolean {
+    return this.#permit !== undefined && !this.isExempt && this.#leaseMs < (this.askedMs ?? 0);
   }
 
-  /** The length of the permit's lease; without a permit, the length to ask for. */
+  /** The length by which the permit is timed; without a permit, the length to ask for. */
   get #leaseMs(): number {
-    return this.#permit === undefined ? this.asked.leaseMs : this.#permit.leaseMs ?? LEASE_MS;
+    return (this.#permit === undefined ? this.askedMs : this.#permit.leaseMs) ?? LEASE_MS;
   }
 
   get #drainMs(): number {
     return leaseTiming(this.#leaseMs).drainBeforeMs;
-  }
-
-  get #keepsPermit(): boolean {
-    return this.isWanted && !this.#isOutdated;
   }
 
   /** Whether the renewal that `renewEarly` asked for is still outstanding. */
@@ -159,7 +164,7 @@ export class LeaseRenewer {
   }
 
   stateAt(nowMs: number): LeaseState {
-    if ((this.#permit?.lease ?? NO_LEASE) === NO_LEASE || nowMs >= this.#leasedUntilMs - this.#drainMs) return "none";
+    if (!this.#hasLease || nowMs >= this.#leasedUntilMs - this.#drainMs) return "none";
     return !this.isExempt && !this.owesRenewal && this.slot.isBounded() ? "enforced" : "held";
   }
 
@@ -167,7 +172,7 @@ export class LeaseRenewer {
   nextAtMs(nowMs: number): number {
     const askAtMs = this.#sent !== undefined || this.isOver ? Infinity : this.#dueAtMs;
     if (this.#permit === undefined) return askAtMs;
-    if (!this.#keepsPermit) return Math.min(askAtMs, this.#vacateAtMs);
+    if (!this.isWanted) return Math.min(askAtMs, this.#vacateAtMs);
     const drainAtMs = this.#permit.untilMs - this.#drainMs;
     return Math.min(askAtMs, drainAtMs > nowMs && !this.isExempt ? drainAtMs : Infinity);
   }
@@ -175,40 +180,29 @@ export class LeaseRenewer {
   /** Returns the fencing token for a worker at `nowMs`, or undefined if no worker may run. */
   fenceAt(nowMs: number): number | undefined {
     const permit = this.#permit;
-    return this.#keepsPermit && permit !== undefined && nowMs < permit.untilMs - this.#drainMs
-      ? permit.fence
-      : undefined;
+    return this.isWanted && permit !== undefined && nowMs < permit.untilMs - this.#drainMs ? permit.fence : undefined;
   }
 
   /** The request that is due. A lease that is no longer wanted is renewed until the worker has finished its calls. */
   next(nowMs: number): StoreRequest | undefined {
     this.#writeExempt();
-    const hasOtherLength = this.#permit !== undefined && this.#leaseMs !== this.asked.leaseMs;
-    // Give an outdated lease up only while the store answers, or the service would wait for the next one.
-    const storeAnswers = this.failure === undefined && this.stateAt(nowMs) !== "none";
-    this.#isOutdated = hasOtherLength && (this.#isOutdated || (this.asked.mayReplace && storeAnswers));
-    if (!this.#keepsPermit && this.#permit !== undefined && nowMs >= this.#vacateAtMs) {
+    if (!this.isWanted && this.#permit !== undefined && nowMs >= this.#vacateAtMs) {
       this.#vacateAtMs = nowMs + VACATE_MS;
       if (this.slot.vacate()) {
         this.#spent = this.#permit.lease;
         this.#permit = undefined;
-        this.#isOutdated = false;
         this.#dueAtMs = nowMs;
       }
     }
     if (this.#sent !== undefined || this.isOver || nowMs < this.#dueAtMs) return undefined;
-    const request: StoreRequest = this.#spent !== undefined
-      ? { kind: "revoke", lease: this.#spent }
-      : this.#permit !== undefined && this.#permit.lease !== NO_LEASE
-      ? { kind: "renew", lease: this.#permit.lease }
-      : this.#isFree
-      ? { kind: "claim", leaseMs: this.#leaseMs }
-      : { kind: "look" };
+    const request = this.#dueRequest(nowMs);
+    this.#exchangeMs = undefined;
     this.#sent = { request, atMs: nowMs };
     return request;
   }
 
-  onReply(reply: StoreReply, nowMs: number): void {
+  /** Returns the stall that this reply has ended: the time by which a worker's renewal was late. */
+  onReply(reply: StoreReply, nowMs: number): number {
     const { request, atMs } = this.#sent!;
     this.#sent = undefined;
     this.#isFree = false;
@@ -219,9 +213,45 @@ export class LeaseRenewer {
       if (this.#leaseMs < LEASE_MS) this.#dueAtMs = Math.max(nowMs, atMs + RETRY_MS);
       // Do not retry a failed revoke of an unwanted lease: the lease expires by itself.
       if (request.kind === "revoke" && !this.isWanted) this.#spent = undefined;
-      return;
+      return 0;
     }
-    const { key, granted } = reply;
+    const stallMs = this.isExempt ? 0 : Math.max(0, nowMs - this.#renewalDueAtMs);
+    this.#renewalDueAtMs = Infinity;
+    if (request.kind === "grant") this.#onExchange(reply.granted!, nowMs);
+    else if (request.kind === "look" && this.#hasLease) this.#dueAtMs = nowMs;
+    else this.#onKey(request, reply.key, reply.granted, atMs, nowMs);
+    return stallMs;
+  }
+
+  get #hasLease(): boolean {
+    return this.#permit !== undefined && this.#permit.lease !== NO_LEASE;
+  }
+
+  #dueRequest(nowMs: number): StoreRequest {
+    const permit = this.#permit;
+    if (this.#spent !== undefined) return { kind: "revoke", lease: this.#spent };
+    if (permit === undefined || permit.lease === NO_LEASE) {
+      return this.#isFree ? { kind: "claim", leaseMs: this.#leaseMs } : { kind: "look" };
+    }
+    // The renewals of a node that hears no answers may still arrive, and would keep the lease from the others.
+    if (this.failure !== undefined && nowMs >= permit.untilMs) return { kind: "look" };
+    if (this.#exchangeMs !== undefined) return { kind: "grant", leaseMs: this.#exchangeMs };
+    return { kind: "renew", lease: permit.lease, keyFence: this.#keyFence ?? permit.fence };
+  }
+
+  /** The permit names the new lease before the key moves to it, so that a new agent renews the right one. */
+  #onExchange({ lease }: GrantedLease, nowMs: number): void {
+    this.#dueAtMs = nowMs;
+    if (this.#hasLease) this.#write({ ...this.#permit!, lease }, this.#wasAlone);
+  }
+
+  #onKey(
+    request: StoreRequest,
+    key: OwnerKey | undefined,
+    granted: GrantedLease | undefined,
+    atMs: number,
+    nowMs: number,
+  ): void {
     const isOwn = key !== undefined && key.lease === granted?.lease;
     this.otherOwner = isOwn ? undefined : key?.owner;
     if (request.kind === "revoke") {
@@ -230,20 +260,8 @@ export class LeaseRenewer {
       if (this.#permit === undefined && !this.isWanted) this.slot.clear();
     } else if (request.kind === "renew" && this.#permit?.lease !== request.lease) {
       // Ignore the reply, because the worker's permit was withdrawn while the renewal was in flight.
-    } else if (isOwn && request.kind === "claim" && this.#permit !== undefined && granted.leaseMs !== this.#leaseMs) {
-      // An exemption began during the claim, with other settings. Its worker has the times of another length.
-      this.#spent = key.lease;
-    } else if (isOwn) {
-      const { leaseMs } = granted;
-      // Align the renewal times of all this node's leases, so that the Raft store can confirm them with the same round
-      // of heartbeats.
-      this.#dueAtMs = atMs < this.#renewFromMs ? nowMs : atMs + alignedDelayMs(leaseTiming(leaseMs).renewMs, atMs);
-      this.#leasedUntilMs = atMs + OWNER_SHARE * leaseMs;
-      if (this.isExempt && this.#permit !== undefined) return this.#writeExempt(key.lease);
-      // A worker that was exempt keeps its fence, which may be that of an earlier lease.
-      const fence = this.#permit?.lease === key.lease ? this.#permit.fence : key.fence;
-      return this.#write({ ...termsOf(granted), fence, untilMs: this.#leasedUntilMs });
-    } else if (this.isExempt) this.#writeExempt(NO_LEASE);
+    } else if (isOwn) return this.#extend(key, granted, atMs, nowMs);
+    else if (this.isExempt) this.#writeExempt({ lease: NO_LEASE, leaseMs: this.#leaseMs });
     else if (this.#permit !== undefined) {
       this.#write({ ...this.#permit, untilMs: 0 });
       this.#permit = undefined;
@@ -252,17 +270,40 @@ export class LeaseRenewer {
     if (this.#isFree || this.#spent !== undefined) this.#dueAtMs = nowMs;
   }
 
+  /** Extends the permit after a claim or a renewal that was sent at `atMs`. */
+  #extend(key: OwnerKey, granted: GrantedLease, atMs: number, nowMs: number): void {
+    const before = this.#permit?.lease === key.lease ? this.#permit : undefined;
+    // The worker of an earlier agent may rely on more time than its file shows, until one renewal of the same length.
+    const mayShorten = before === undefined || (this.#leasedUntilMs > 0 && this.slot.mayShorten());
+    const wantedMs = Math.max(this.askedMs ?? this.#leaseMs, mayShorten ? 0 : this.#leaseMs);
+    const leaseMs = Math.min(granted.leaseMs, wantedMs);
+    // A blocked worker would not see an earlier deadline, so a permit shortens only by not being extended.
+    const earlierMs = before === undefined ? 0 : before.untilMs === ENDLESS_MS ? this.#leasedUntilMs : before.untilMs;
+    this.#leasedUntilMs = Math.max(earlierMs, atMs + OWNER_SHARE * leaseMs);
+    this.#keyFence = key.fence;
+    // Align the renewal times of all this node's leases, so that the Raft store can confirm them with the same round
+    // of heartbeats.
+    this.#dueAtMs = atMs < this.#renewFromMs ? nowMs : atMs + alignedDelayMs(leaseTiming(leaseMs).renewMs, atMs);
+    if (!this.isExempt) this.#renewalDueAtMs = Math.max(nowMs, this.#dueAtMs);
+    const isCovered = this.#leasedUntilMs <= nowMs + OWNER_SHARE * wantedMs;
+    if (granted.leaseMs !== wantedMs && isCovered && this.isWanted) {
+      this.#exchangeMs = wantedMs;
+      this.#dueAtMs = nowMs;
+    }
+    if (this.isExempt && this.#permit !== undefined) return this.#writeExempt({ lease: key.lease, leaseMs });
+    // A worker that was exempt keeps its fence, which may be that of an earlier lease.
+    const fence = before?.fence ?? key.fence;
+    this.#write({ ...termsOf({ lease: key.lease, leaseMs }), fence, untilMs: this.#leasedUntilMs });
+  }
+
   /** Writes the permit of an exempt worker, unless it is unchanged. */
-  #writeExempt(lease: number = this.#permit?.lease ?? NO_LEASE): void {
+  #writeExempt(terms: GrantedLease = { lease: this.#permit?.lease ?? NO_LEASE, leaseMs: this.#leaseMs }): void {
     const exemption = this.#exemption;
-    const permit = this.#permit;
-    if (exemption === undefined || (permit === undefined && !this.isWanted)) return;
-    if (lease === NO_LEASE) this.#leasedUntilMs = 0;
-    const isWritten = permit?.untilMs === ENDLESS_MS && permit.lease === lease && permit.fence === exemption.fence &&
-      this.#wasAlone === exemption.isAlone;
-    if (isWritten) return;
-    const terms = termsOf({ lease, leaseMs: this.#leaseMs });
-    this.#write({ ...terms, fence: exemption.fence, untilMs: ENDLESS_MS }, exemption.isAlone);
+    if (exemption === undefined || (this.#permit === undefined && !this.isWanted)) return;
+    if (terms.lease === NO_LEASE) this.#leasedUntilMs = 0;
+    const permit = { ...termsOf(terms), fence: exemption.fence, untilMs: ENDLESS_MS };
+    const isWritten = Bun.deepEquals(permit, this.#permit) && this.#wasAlone === exemption.isAlone;
+    if (!isWritten) this.#write(permit, exemption.isAlone);
   }
 
   /**

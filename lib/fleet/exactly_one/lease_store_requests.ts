@@ -19,12 +19,14 @@ export async function askStore(
 ): Promise<StoreReply> {
   const key = AGENT_KEY_PREFIX + service;
   const readKey = async () => ownerKeyOf(await client.ask("read", { key }, REQUEST_MS_MAX));
+  const range = { op: "range", key } as const;
+  const grant = async (leaseMs: number): Promise<GrantedLease> =>
+    grantOf(await client.ask("lease", { ttl_secs: leaseMs / SECOND }, REQUEST_MS_MAX));
   switch (request.kind) {
     case "look":
       return { key: await readKey() };
     case "claim": {
-      const granted = grantOf(await client.ask("lease", { ttl_secs: request.leaseMs / SECOND }, REQUEST_MS_MAX));
-      const range = { op: "range", key } as const;
+      const granted = await grant(request.leaseMs);
       const { results } = await client.ask("txn", {
         if: [{ key, exists: false }],
         then: [{ op: "write", key, value: node, lease: granted.lease }, range],
@@ -32,10 +34,21 @@ export async function askStore(
       }, REQUEST_MS_MAX);
       return { key: ownerKeyOf(results.at(-1)?.items?.[0]), granted };
     }
+    case "grant":
+      return { key: undefined, granted: await grant(request.leaseMs) };
     case "renew": {
-      const kept = await client.ask("keep_alive", { lease: request.lease }, REQUEST_MS_MAX).catch(unlessEnded);
-      const found = await readKey();
-      return { key: found, granted: found?.owner === node ? kept && grantOf(kept) : undefined };
+      const { lease, keyFence } = request;
+      const kept = await client.ask("keep_alive", { lease }, REQUEST_MS_MAX).catch(unlessEnded);
+      let item = await client.ask("read", { key }, REQUEST_MS_MAX);
+      if (kept && item?.value === node && item.create_revision === keyFence && item.lease !== lease) {
+        const { results } = await client.ask("txn", {
+          if: [{ key, mod_revision: item.mod_revision }],
+          then: [{ op: "write", key, value: node, lease }, range],
+          else: [range],
+        }, REQUEST_MS_MAX);
+        item = results.at(-1)?.items?.[0] ?? null;
+      }
+      return { key: ownerKeyOf(item), granted: item?.value === node ? kept && grantOf(kept) : undefined };
     }
     case "revoke": {
       const found = await readKey();

@@ -3,19 +3,23 @@
  * chooses the node, but each side of a partition would choose its own. So the chosen node must also own a key in the
  * Raft store.
  *
- * **The key** `cell/exactly-one/SERVICE` is attached to a lease of 15 s, and is deleted when the lease ends. Its
- * revision is the fencing token (fence). The agent renews the lease every 2 s (`lease_renewer.ts`, driven by
- * `lease_manager.ts`).
+ * **The key** `cell/exactly-one/SERVICE` is attached to a lease, and is deleted when the lease ends. The revision of its
+ * creation is the fencing token (fence). The agent renews the lease (`lease_renewer.ts`, driven by `lease_manager.ts`).
+ * `lib/base/lease_timing.ts` has all times that follow from the lease's length.
  *
- * **The permit.** After each renewal, the agent puts the worker's deadline in a `PermitFile`: 12 s after the renewal was
- * requested. The other 3 s allow for clock drift. The worker sets a kernel timer that kills it at the deadline
- * (`lib/worker/enforce_lease.ts`), which works even with a dead agent, a blocked event loop or after SIGSTOP. A
- * new agent finds the file and continues renewing, so an upgrade interrupts nothing.
+ * **The permit.** After each renewal, the agent puts the worker's deadline in a `PermitFile`: four fifths of the granted
+ * lease after the renewal was requested. The rest allows for clock drift. The worker sets a kernel timer that kills it at
+ * the deadline (`lib/worker/enforce_lease.ts`), which works even with a dead agent, a blocked event loop or after SIGSTOP.
+ * A new agent finds the file and continues renewing, so an upgrade interrupts nothing.
  *
- * **A shorter lease.** `failover_after` shortens the lease, and all other times with it (`lib/base/lease_timing.ts`). The
- * permit is four fifths of the time that the store has granted, never of the setting, and its lease keeps its length. For
- * another length the agent drains the worker, releases the lease and claims a new one. Moving the key to a new lease
- * would save that restart, but a request that arrived late could then shorten the lease under a running worker.
+ * **The length** is 15 s, unless a copy of the service's data could take over. It then is 5 s on a machine without stalls
+ * (`machine_lease.ts`), or `failover_after`. An agent that is about to restart takes 15 s for all. The length changes under
+ * the running worker, and each step is safe if the next never comes:
+ *
+ *     the new length covers the worker's deadline ▶ the store grants a second lease ▶ the permit names it ▶ the key moves
+ *
+ * The first step takes seconds for a shorter lease, since a deadline is never cut. The permit is extended again only once
+ * the key is seen on the new lease. The move compares the key's revision, so a late one cannot undo the next.
  *
  * **Handing over.** A running worker holds a lock on the permit file. The agent releases a lease only after it has
  * acquired that lock and withdrawn the permit. So a move lasts one drain and one start, without waiting for the lease

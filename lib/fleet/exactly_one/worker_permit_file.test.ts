@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
 import { MINUTE, SECOND } from "../../base/mod.ts";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { ENDLESS_MS, PermitFile } from "../../host/home/mod.ts";
 import { bootMs, processEntry } from "../../host/sys/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
@@ -39,7 +40,7 @@ function startWorker(fence: number, code = ""): { process: Bun.Subprocess; outpu
   const source = `import { enforceLease } from ${
     JSON.stringify(join(import.meta.dir, "../../worker/enforce_lease.ts"))
   };
-    const allowed = enforceLease({ service: "billing", fence: ${fence}, isEnding: () => false, note: console.log });
+    const allowed = enforceLease({ service: "billing", fence: ${fence}, mayBlock: true, isEnding: () => false, note: console.log });
     console.log("waits");
     await allowed.catch((error) => { console.log(error.message); process.exit(1); });
     setInterval(() => {}, 1000); ${code}; console.log("runs");`;
@@ -157,4 +158,15 @@ test("the permit of a short lease names no lease in the bytes that an earlier ag
     slot.write(later);
     expect(file.read()).toEqual(later);
   }
+});
+
+inLongRun("a worker whose code blocks lives as long as its short permit is renewed", async () => {
+  const renew = (): void => slot.write({ ...permit(7, 4 * SECOND), leaseMs: 5 * SECOND });
+  renew();
+  const block = 'setTimeout(() => { Bun.sleepSync(5000); console.log("woke"); for (;;); }, 300)';
+  const worker = await runningWorker(7, block);
+  await until(() => (renew(), worker.output().includes("woke") || worker.process.signalCode), "the code to return");
+  expect([worker.process.signalCode, slot.mayShorten()]).toEqual([null, process.platform === "linux"]);
+  await worker.process.exited;
+  expect([worker.process.signalCode, slot.mayShorten()]).toEqual(["SIGKILL", false]);
 });

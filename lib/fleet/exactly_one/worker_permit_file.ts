@@ -61,6 +61,10 @@ export class WorkerPermitFile implements PermitSlot {
     }
   }
 
+  mayShorten(): boolean {
+    return this.#file?.isLengthFollowed() === true;
+  }
+
   setSoleCopy(fence: number | undefined): void {
     PermitFile.setSoleCopy(this.service, fence);
     this.#soleFence = fence;
@@ -103,10 +107,11 @@ export class WorkerPermitFile implements PermitSlot {
   }
 }
 
-function isRenewal({ lease, fence, untilMs }: Permit, before: Permit | undefined): boolean {
+function isRenewal({ lease, leaseMs, fence, untilMs }: Permit, before: Permit | undefined): boolean {
   // An ordinary renewal ends with the agent, and an endless permit has to outlast it.
   if (untilMs === ENDLESS_MS) return false;
-  return before?.lease === lease && before.fence === fence && before.untilMs > 0 && untilMs >= before.untilMs;
+  const hasSameTerms = before?.lease === lease && before.leaseMs === leaseMs && before.fence === fence;
+  return hasSameTerms && before.untilMs > 0 && untilMs >= before.untilMs;
 }
 
 /**

@@ -26,7 +26,7 @@ export const ENDLESS_MS: number = Number.MAX_SAFE_INTEGER;
 export interface Permit {
   /** The id of the lease in the store on which the permit is based. */
   readonly lease: number;
-  /** The length of that lease, if it is not `LEASE_MS`. It stays the same for as long as a worker has the permit. */
+  /** The length by which the worker times its end, if it is not `LEASE_MS`. The lease is at least as long. */
   readonly leaseMs?: number;
   readonly fence: number;
   /** The worker must be dead by this time of `bootMs`; 0 once the permit is withdrawn. See also `ENDLESS_MS`. */
@@ -48,6 +48,7 @@ export interface Permit {
 export class PermitFile {
   readonly #renewal: LockRegister;
   readonly #acknowledgement: LockRegister;
+  readonly #followsLength: LockRegister;
   #ownAcknowledgementMs = 0;
   /**
    * The permit that the last `read` found in the file, and its latest renewed deadline. It is cached because the
@@ -58,6 +59,7 @@ export class PermitFile {
   private constructor(private readonly path: string, private readonly fd: number) {
     this.#renewal = new LockRegister(fd, 0, "writer");
     this.#acknowledgement = new LockRegister(fd, 1, "reader");
+    this.#followsLength = new LockRegister(fd, 2, "reader");
   }
 
   /** Opens the file of a service, and makes it if there is none. */
@@ -132,6 +134,16 @@ export class PermitFile {
    */
   acknowledgedMs(): number {
     return this.#acknowledgement.read();
+  }
+
+  /** Called by a worker that follows changes of `Permit.leaseMs`. One of the previous release reads it only once. */
+  followLength(): void {
+    this.#followsLength.raise(1);
+  }
+
+  /** Whether the running worker has called `followLength`. */
+  isLengthFollowed(): boolean {
+    return this.#followsLength.read() > 0;
   }
 
   /**

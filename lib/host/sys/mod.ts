@@ -51,7 +51,7 @@
 export { anonymousFile } from "./files/anonymous_file.ts";
 export { restrictToOwner } from "./files/restrict_to_owner.ts";
 export { controlGroups } from "./process/own_cgroups.ts";
-export { bootMs, dieAt } from "./process/self_kill_timer.ts";
+export { bootMs, dieAt, killTimerId } from "./process/self_kill_timer.ts";
 export { dropDatagrams } from "./sockets/datagram_filter.ts";
 export { ignoreDatagramErrors } from "./sockets/ignore_datagram_errors.ts";
 export { shareDatagramPort } from "./sockets/share_datagram_port.ts";

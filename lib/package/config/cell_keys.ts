@@ -309,10 +309,10 @@ export const CELL_KEYS = {
         "Whether another node takes over from a lost owner by itself. With [manual failover](../services/data.md#manual-failover), the owner runs without a majority.",
     }),
     failoverAfterMs: cellKey("cell.data.failover_after", "0.4.0", duration("5s", "15s"), {
-      unset: '`"15s"`',
+      unset: '`"5s"`, and up to `"15s"` on a machine that has stalled',
       insteadOfUpgrade: "remove `failover_after` from cell.toml",
       doc:
-        'How long a lost owner keeps its lease. A shorter one fails over sooner, and tolerates shorter stalls: with `"5s"`, 2 s instead of 6 s.',
+        'How long a lost owner keeps its lease. A shorter one fails over sooner, and tolerates shorter stalls: 2.5 s with `"5s"`, and 6 s with `"15s"`.',
     }),
     exclude: cellKey("cell.data.exclude", "0.2.0", PATTERNS, {
       default: [],

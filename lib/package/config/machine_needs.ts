@@ -17,6 +17,7 @@ import {
   STAGE_CONDITION,
   STAY_UP_CONDITION,
 } from "../../base/mod.ts";
+import { dataPolicy } from "./data_policy.ts";
 import { dataSettings, requiresInterception } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { type PackageManifest, PROGRAM_FORMAT, runsOn } from "../format/mod.ts";
@@ -34,6 +35,7 @@ type Variables = { readonly [name: string]: string } | undefined;
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   const data = dataSettings(manifest);
+  const failover = data && dataPolicy(data).failover;
   const { image } = programSettings(manifest);
   const hasSchedule = Object.values(manifest.events?.handles ?? {}).some(({ cron }) => cron !== undefined);
   return [
@@ -41,9 +43,9 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...conditionsOfProgram(manifest, env),
     ...beforeReleaseOf(manifest) === undefined ? [] : [BEFORE_RELEASE_CONDITION],
     ...data === undefined ? [] : [COPIES_CONDITION],
-    ...data?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
+    ...failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
     ...data?.failoverAfterMs === undefined ? [] : [failoverAfterCondition(data.failoverAfterMs)],
-    ...data?.stayUp && data.failover === undefined ? [STAY_UP_CONDITION] : [],
+    ...failover === "unless futile" ? [STAY_UP_CONDITION] : [],
     ...requiresInterception(manifest) ? [OPEN_FILES_CONDITION] : [],
     ...hasSchedule ? [conditionFor("schedules")] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],

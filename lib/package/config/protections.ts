@@ -7,7 +7,8 @@ import { CAPSID_DEFAULTS, type CapsidSettings } from "../../host/sandbox/mod.ts"
 import type { WrittenSettings } from "../../host/toml/mod.ts";
 import { DATA_TABLE, type PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
-import { type DataSettings, dataSettings } from "./data_settings.ts";
+import { dataPolicy } from "./data_policy.ts";
+import { dataSettings } from "./data_settings.ts";
 import { programSettings } from "./program_settings.ts";
 import { guardBypass } from "./site_settings.ts";
 import {
@@ -18,9 +19,6 @@ import {
   stricterSandbox,
 } from "./stricter_values.ts";
 import type { ServiceConfig } from "./service_config.ts";
-
-/** The copies that a write waits for, unless `min_copies` or `stay_up` is set. */
-export const MIN_COPIES_DEFAULT = 2;
 
 /** The fields of a manifest that hold its protections, or depend on them. */
 export type Protections = Pick<
@@ -101,16 +99,12 @@ function dataGuards(present: Protections, earlier: Protections): WrittenSettings
   const { copies, minCopies, stayUp, backup, backupKeepMs } = CELL_KEYS.data;
   const rows = [
     ...now.copies > then.copies ? [copies] : [],
-    ...minCopiesOf(now) > minCopiesOf(then) ? [minCopies, stayUp] : [],
+    ...dataPolicy(now).minCopies > dataPolicy(then).minCopies ? [minCopies, stayUp] : [],
     ...now.backup !== undefined && now.backup !== then.backup ? [backup] : [],
     ...now.backupKeepMs > then.backupKeepMs ? [backupKeepMs] : [],
   ];
   const paths = rows.map(({ path }) => path).filter((path) => written[path] !== earlier.settings?.[path]);
   return Object.fromEntries(paths.map((path) => [path, written[path]]));
-}
-
-function minCopiesOf({ minCopies, stayUp }: DataSettings): number {
-  return minCopies ?? (stayUp ? 1 : MIN_COPIES_DEFAULT);
 }
 
 /** The limits go back with the code, because a limit that is too low is a reason to roll back. */

@@ -31,6 +31,10 @@ test("a swap succeeds only at the record's revision, which is 0 for a missing re
   for (const stale of [0, revision]) expect(await records.swap("key", stale, ["late"])).toBeUndefined();
   expect(await records.read("key", parse)).toEqual({ record: ["second"], revision: next });
 
+  await records.replace("key", ["second"], ["third"]);
+  await records.replace("key", ["second"], ["late"]);
+  expect((await records.read("key", parse)).record).toEqual(["third"]);
+
   await records.delete("key");
   expect(await records.swap("key", next, ["late"])).toBeUndefined();
   expect(await records.has("key")).toBe(false);

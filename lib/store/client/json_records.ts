@@ -38,6 +38,15 @@ export class JsonRecords<T> implements Disposable {
     return answer.succeeded ? answer.revision : undefined;
   }
 
+  /** Writes a record if the key has exactly `written`. */
+  async replace(key: string, written: T, record: T): Promise<void> {
+    const client = await this.#connected();
+    await client.ask("txn", {
+      if: [{ key, value: JSON.stringify(written) }],
+      then: [{ op: "write", key, value: JSON.stringify(record) }],
+    }, this.timeoutMs);
+  }
+
   /** Whether a key exists, whatever it holds. */
   async has(key: string): Promise<boolean> {
     const client = await this.#connected();

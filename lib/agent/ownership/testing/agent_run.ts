@@ -1,7 +1,8 @@
 import { CellError, MS, SECOND } from "../../../base/mod.ts";
 import type { FleetCore } from "../../../fleet/core/mod.ts";
 import { REQUEST_MS_MAX } from "../../../fleet/exactly_one/lease_renewer.ts";
-import { type CopyPeer, type CopySettings, Replica, type ReplicaPorts } from "../../../data/replication/mod.ts";
+import { type CopyPeer, Replica, type ReplicaPorts } from "../../../data/replication/mod.ts";
+import type { PolicyKeys } from "../../../package/mod.ts";
 import { SimulatedDisk } from "../../../data/replication/testing/simulated_disk.ts";
 import { type Copy, Ownership } from "../mod.ts";
 import { withMistake } from "./mistakes.ts";
@@ -19,6 +20,8 @@ const SHUTDOWN_MS_MAX = 15 * SECOND;
 /** The usual time of a message, and of an operation of the disk. */
 const STEP_MS_MAX = 20 * MS;
 
+type Way = "request" | "answer";
+
 /** One agent from its start to its end. It wires the real cores as `DataLeases` and `DataNode` do, and decides nothing. */
 export class AgentRun {
   readonly process: SimulatedProcess;
@@ -29,7 +32,7 @@ export class AgentRun {
   readonly #leases: SimulatedLeases;
   readonly #copies = new Map<string, Copy & { readonly replica: Replica }>();
   readonly #loaded = Promise.withResolvers<void>();
-  #settings: CopySettings | undefined;
+  #settings: PolicyKeys | undefined;
   #hasDeparted = false;
 
   constructor(readonly node: SimulatedNode) {
@@ -81,7 +84,7 @@ export class AgentRun {
 
   askStore<T>(handle: (store: SimulatedStore) => T): Promise<T> {
     const { world } = this.node;
-    return this.#request(() => world.reachesStore(this.node), () => handle(world.store));
+    return this.#request((way) => world.reachesStore(this.node, way), () => handle(world.store));
   }
 
   #loadRecords(): void {
@@ -135,6 +138,11 @@ export class AgentRun {
             world.invariants.checkCandidates(world);
             return swapped;
           }),
+        replace: (written, record) =>
+          this.askStore((store) => {
+            if (Bun.deepEquals(store.stored.record, written)) store.swap(store.stored.revision, record);
+            world.invariants.checkCandidates(world);
+          }),
       },
       peer: (id) => ({
         open: (header) => this.#askFollower(id, (follower) => follower.open(header)),
@@ -160,7 +168,9 @@ export class AgentRun {
   #askFollower<T>(id: string, handle: (follower: CopyPeer) => Promise<T>): Promise<T> {
     const { world } = this.node;
     const other = world.nodes.find(({ member }) => member.id === id)!;
-    return this.#request(() => world.areConnected(this.node, other), async () => {
+    const isOpen = (way: Way): boolean =>
+      way === "request" ? world.passes(this.node, other) : world.passes(other, this.node);
+    return this.#request(isOpen, async () => {
       const { agent } = other;
       if (agent === undefined) throw new CellError("UNAVAILABLE", "its agent does not run");
       await agent.process.sleep(0);
@@ -169,18 +179,18 @@ export class AgentRun {
   }
 
   /** A request or its answer may be lost, and a request may arrive after its caller has given up. */
-  #request<T>(isConnected: () => boolean, handle: () => T | Promise<T>): Promise<T> {
+  #request<T>(isOpen: (way: Way) => boolean, handle: () => T | Promise<T>): Promise<T> {
     const { random, timeline, lossRate } = this.node.world;
-    const passes = (): boolean => isConnected() && !random.withProbability(lossRate);
+    const passes = (way: Way): boolean => isOpen(way) && !random.withProbability(lossRate);
     const wayMs = (): number => random.integer(1, random.withProbability(lossRate) ? 2 * REQUEST_MS_MAX : STEP_MS_MAX);
     return new Promise((resolve, reject) => {
       let isAnswered = false;
       this.process.after(REQUEST_MS_MAX, () => isAnswered || reject(new CellError("UNAVAILABLE", "no answer")));
       timeline.after(wayMs(), async () => {
-        if (!passes()) return;
+        if (!passes("request")) return;
         const answer = Promise.try(handle);
         await Promise.allSettled([answer]);
-        if (passes()) this.process.after(wayMs(), () => (isAnswered = true, resolve(answer)));
+        if (passes("answer")) this.process.after(wayMs(), () => (isAnswered = true, resolve(answer)));
       });
     });
   }

@@ -1,7 +1,8 @@
 import { LEASE_MS_MIN, MS, SECOND, tolerating } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
 import { CURRENT } from "../../../fleet/core/testing/hello_service_fixture.ts";
-import { isReserved, minCopiesOf } from "../../../data/replication/mod.ts";
+import { isReserved } from "../../../data/replication/mod.ts";
+import { dataPolicy } from "../../../package/mod.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import type { SimulatedNode } from "./simulated_node.ts";
 import { World, type WorldOptions } from "./world.ts";
@@ -73,6 +74,7 @@ const FAULTS: Record<string, Event> = {
   "stall of the worker": (node, { random }) => node.worker?.process.stall(random.integer(0, FAULT_MS_MAX)),
   "partition": (node, world) => world.isolate(node),
   "one-way cut": (node, world) => world.cut(node, world.random.pick(world.nodes)),
+  "deafness": (node, world) => world.deafen(node),
   "lossy network": (_, world) => void (world.lossRate = 0.1),
   "unavailable store": (_, { store }) => void (store.isDown = true),
 };
@@ -194,7 +196,7 @@ function lowerUnreachableMinimum(world: World): void {
   if (isOfKind(release, "uncopied") || record.phase === "detached") return;
   const settings = world.settingsOf(release);
   const possible = Math.max(fittingNodes(world).length, record.inSync.length);
-  if (possible < minCopiesOf(record, settings)) world.deploy(node, "good", { ...settings, minCopies: 1 });
+  if (possible < dataPolicy(settings, record).minCopies) world.deploy(node, "good", { ...settings, minCopies: 1 });
 }
 
 /** Undoes only the commands that rightly keep a service down. All else has to come back by itself. */

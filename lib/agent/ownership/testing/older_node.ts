@@ -10,9 +10,10 @@ export function asOlder(ports: ReplicaPorts, platter: Platter): ReplicaPorts {
   platter.state &&= { ...platter.state, reservation: undefined };
   return {
     ...ports,
-    reservationCause: () => undefined,
+    policy: (keys, situation) => ({ ...ports.policy(keys, situation), reservedFor: undefined }),
     reportedEpoch: () => 0,
     store: {
+      ...ports.store,
       async read() {
         const { record, ...stored } = await ports.store.read();
         reservedEpoch = record?.reservedEpoch;

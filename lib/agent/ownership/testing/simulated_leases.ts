@@ -23,7 +23,6 @@ export class SimulatedLeases implements ServiceLeases {
   }
 
   exempt(_service: string, exemption: Exemption | undefined): void {
-    this.#renewer.asked = this.agent.ownership.askedLease(SERVICE);
     if (this.#renewer.exempt(exemption, this.agent.node.clock.nowMs)) this.#schedule(0);
   }
 
@@ -51,7 +50,11 @@ export class SimulatedLeases implements ServiceLeases {
 
   #step(): void {
     const { node, node: { clock }, ownership } = this.agent;
-    this.#renewer.asked = ownership.askedLease(SERVICE);
+    this.#renewer.askedMs = node.machineLease.lengthOf(
+      ownership.askedLease(SERVICE),
+      this.#renewer.isExempt,
+      clock.nowMs,
+    );
     const request = this.#renewer.next(clock.nowMs);
     if (request !== undefined) void this.#send(request);
     this.#schedule(clock.untilMs(this.#renewer.nextAtMs(clock.nowMs)));
@@ -66,7 +69,7 @@ export class SimulatedLeases implements ServiceLeases {
     const reply = await this.agent.askStore((store) => store.answer(node.name, request)).catch(() => ({
       failure: "no answer",
     }));
-    this.#renewer.onReply(reply, node.clock.nowMs);
+    node.machineLease.onStall(this.#renewer.onReply(reply, node.clock.nowMs), node.clock.nowMs);
     this.#step();
   }
 }

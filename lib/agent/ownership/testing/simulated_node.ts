@@ -1,6 +1,7 @@
 import type { SimulatedClock } from "../../../base/sim/mod.ts";
 import type { SimulatedAgent } from "../../../fleet/core/testing/simulated_agent.ts";
 import type { PermitSlot } from "../../../fleet/exactly_one/lease_renewer.ts";
+import { MachineLease } from "../../../fleet/exactly_one/machine_lease.ts";
 import { Platter } from "../../../data/replication/testing/simulated_disk.ts";
 import type { Permit } from "../../../host/home/mod.ts";
 import { AgentRun } from "./agent_run.ts";
@@ -15,6 +16,7 @@ export class SimulatedNode implements PermitSlot {
   readonly platter = new Platter();
   /** See `LoneFences`. */
   readonly loneFences = new Map<string, number>();
+  readonly machineLease = new MachineLease(undefined, () => {});
   deployed: Deployed | undefined;
   permit: Permit | undefined;
   /** See `PermitFile.setSoleCopy`. */
@@ -63,7 +65,7 @@ export class SimulatedNode implements PermitSlot {
   /** `cell data takeover --from` this node. */
   takeOver(): void {
     const { world } = this;
-    const states = world.nodes.filter((node) => node.agent && world.areConnected(this, node))
+    const states = world.nodes.filter((node) => node.agent && world.passes(this, node) && world.passes(node, this))
       .flatMap(({ platter }) => platter.state ?? []);
     const highest = (field: "epoch" | "fence"): number => Math.max(0, ...states.map((state) => state[field]));
     world.invariants.hasTakeover = true;
@@ -89,6 +91,10 @@ export class SimulatedNode implements PermitSlot {
   isBounded(): boolean {
     return !this.worker?.seemsEndless ||
       this.world.options.mistake === "the agent does not wait for the worker's deadline";
+  }
+
+  mayShorten(): boolean {
+    return this.worker?.isUp === true && !this.isOlder;
   }
 
   setSoleCopy(fence: number | undefined): void {

@@ -9,27 +9,41 @@ export class SimulatedStore {
   /** Whether it answers nobody, although its nodes run. */
   isDown = false;
   #key: OwnerKey | undefined;
-  #keyEndsAt = 0;
-  #leaseMs = 0;
+  readonly #leases = new Map<number, { readonly leaseMs: number; endsAt: number }>();
   #revision = 0;
 
   constructor(private readonly timeline: Timeline) {}
 
   /** The lease's key. It ends as early as the real one can: no election shortens it. */
   get key(): OwnerKey | undefined {
-    return this.timeline.now < this.#keyEndsAt ? this.#key : undefined;
+    return this.#key && this.#isAlive(this.#key.lease) ? this.#key : undefined;
   }
 
   /** See `askStore`. */
   answer(node: string, request: StoreRequest): StoreReply {
-    if (request.kind === "look") return { key: this.key };
-    const lease = "lease" in request ? request.lease : ++this.#revision;
-    if (request.kind === "claim" && this.key === undefined) {
-      this.#key = { lease, fence: lease, owner: node };
-      this.#leaseMs = request.leaseMs;
-    } else if (this.key?.lease !== lease) return { key: this.key };
-    this.#keyEndsAt = request.kind === "revoke" ? 0 : this.timeline.now + this.#leaseMs;
-    return { key: this.key, granted: { lease, leaseMs: this.#leaseMs } };
+    switch (request.kind) {
+      case "look":
+        return { key: this.key };
+      case "grant":
+      case "claim": {
+        const { leaseMs } = request;
+        const lease = ++this.#revision;
+        this.#leases.set(lease, { leaseMs, endsAt: this.timeline.now + leaseMs });
+        if (request.kind === "claim") this.#key = this.key ?? { lease, fence: lease, owner: node };
+        return { key: this.key, granted: { lease, leaseMs } };
+      }
+      case "renew": {
+        const { lease, keyFence } = request;
+        if (!this.#isAlive(lease)) return { key: this.key };
+        const kept = this.#leases.get(lease)!;
+        kept.endsAt = this.timeline.now + kept.leaseMs;
+        if (this.key?.owner === node && this.key.fence === keyFence) this.#key = { ...this.key, lease };
+        return { key: this.key, granted: { lease, leaseMs: kept.leaseMs } };
+      }
+      case "revoke":
+        if (this.key?.lease === request.lease) this.#leases.delete(request.lease);
+        return { key: this.key };
+    }
   }
 
   /** See `RecordStore.swap`. */
@@ -37,5 +51,9 @@ export class SimulatedStore {
     if (revision !== this.stored.revision) return undefined;
     this.stored = { ...this.stored, record, revision: ++this.#revision };
     return this.#revision;
+  }
+
+  #isAlive(lease: number): boolean {
+    return this.timeline.now < (this.#leases.get(lease)?.endsAt ?? 0);
   }
 }

@@ -13,7 +13,7 @@ import { LAN, type MembershipOptions } from "../../../cluster/gossip/membership/
 import type { Release } from "../../../fleet/core/mod.ts";
 import { type NodeTraits, wordOf } from "../../../fleet/core/testing/simulated_agent.ts";
 import { SimulatedFleet } from "../../../fleet/core/testing/simulated_fleet.ts";
-import type { CopySettings } from "../../../data/replication/mod.ts";
+import type { PolicyKeys } from "../../../package/mod.ts";
 import { Invariants } from "./invariants.ts";
 import type { Mistake } from "./mistakes.ts";
 import { type ReleaseKind, SERVICE } from "./releases.ts";
@@ -27,7 +27,7 @@ const STORE_MEMBERS = 3;
 const SHOWN_NOTES = 80;
 
 /** A release's `[cell.data]`. */
-type DataKeys = CopySettings & { readonly failoverAfterMs?: number };
+type DataKeys = PolicyKeys & { readonly failoverAfterMs?: number };
 
 /** How a world is made. */
 export interface WorldOptions {
@@ -174,7 +174,7 @@ export class World {
     this.until(() => this.invariants.writes > writes, "the service does not return: it answers no write");
   }
 
-  /** Drops all messages in one direction. Datagrams still pass in the other. */
+  /** Drops all messages in one direction. */
   cut(from: SimulatedNode, to: SimulatedNode): void {
     if (from === to) return;
     this.#cuts.push([from, to]);
@@ -184,6 +184,11 @@ export class World {
   /** Cuts a node off from all others. */
   isolate(node: SimulatedNode): void {
     for (const other of this.nodes) (this.cut(node, other), this.cut(other, node));
+  }
+
+  /** Drops all that a node receives, while its own messages still leave. */
+  deafen(node: SimulatedNode): void {
+    for (const other of this.nodes) this.cut(other, node);
   }
 
   /** Mends the network and the store, and starts the missing agents. */
@@ -196,14 +201,20 @@ export class World {
     for (const node of this.nodes) if (node.agent === undefined) node.startAgent();
   }
 
-  areConnected(one: SimulatedNode, other: SimulatedNode): boolean {
-    return one === other || !this.#cuts.some((cut) => cut.includes(one) && cut.includes(other));
+  /** Whether a message gets from one node to another. */
+  passes(from: SimulatedNode, to: SimulatedNode): boolean {
+    return !this.#cuts.some((cut) => cut[0] === from && cut[1] === to);
   }
 
-  /** Whether a node reaches a majority of the store's members. */
-  reachesStore(node: SimulatedNode): boolean {
+  /**
+   * Whether a node's requests reach a majority of the store's members, or it hears their answers. Each node is as well off
+   * as the store's leader: the writes of a deaf leader reach the others, whose next leader commits them.
+   */
+  reachesStore(node: SimulatedNode, way: "request" | "answer"): boolean {
     const members = this.nodes.slice(0, this.nodes.length < STORE_MEMBERS ? 1 : STORE_MEMBERS);
-    const reached = members.filter((member) => member.agent !== undefined && this.areConnected(node, member));
+    const reached = members.filter((member) =>
+      member.agent !== undefined && (way === "request" ? this.passes(node, member) : this.passes(member, node))
+    );
     return !this.store.isDown && 2 * reached.length > members.length;
   }
 

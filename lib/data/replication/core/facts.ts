@@ -1,4 +1,5 @@
-import type { CopySettings, CopyState, OwnerRecord, Reservation } from "../owner_record.ts";
+import type { PolicyKeys } from "../../../package/mod.ts";
+import type { CopyState, OwnerRecord, Reservation } from "../owner_record.ts";
 
 /** Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more. */
 export type Placement = "chosen" | "elsewhere" | "unused";
@@ -6,7 +7,7 @@ export type Placement = "chosen" | "elsewhere" | "unused";
 /** What the driver sees of the node at one moment. `ReplicaPorts` and `Replica` describe the fields. */
 export interface Facts {
   readonly nowMs: number;
-  readonly settings: CopySettings | undefined;
+  readonly settings: PolicyKeys | undefined;
   readonly copy: CopyState | undefined;
   readonly reservation: Reservation | undefined;
   readonly isIntact: boolean;

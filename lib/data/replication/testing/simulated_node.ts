@@ -1,5 +1,6 @@
 import { CellError, SECOND } from "../../../base/mod.ts";
-import type { StoredRecord } from "../owner_record.ts";
+import { dataPolicy } from "../../../package/mod.ts";
+import { isSame, type StoredRecord } from "../owner_record.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts } from "../ports.ts";
 import { Replica } from "../replica.ts";
 import { Platter, SimulatedDisk } from "./simulated_disk.ts";
@@ -122,6 +123,11 @@ export class SimulatedNode {
       store: {
         read: () => request("store", () => this.#asRead(world.stored)),
         swap: (revision, record) => request("store", () => world.swap(revision, record)),
+        replace: (written, record) =>
+          request(
+            "store",
+            () => void (isSame(world.stored.record, written) && world.swap(world.stored.revision, record)),
+          ),
       },
       disk: new SimulatedDisk(this.platter, world, pause),
       peer: (id) => ({
@@ -155,7 +161,7 @@ export class SimulatedNode {
       isDiskFull: () => this.platter.isFull,
       fence: () => this.#fence,
       // The simulation in `lib/agent/ownership` covers reservations, which need the real lease and placement.
-      reservationCause: () => undefined,
+      policy: (keys, situation) => ({ ...dataPolicy(keys, situation), reservedFor: undefined }),
       successor: () => undefined,
       reportedEpoch: () => 0,
       leaseState: () => this.#fence === undefined ? "none" : "enforced",

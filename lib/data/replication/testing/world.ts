@@ -23,7 +23,7 @@ export class World {
   readonly timeline = new Timeline();
   readonly random: Random;
   readonly nodes: SimulatedNode[];
-  settings: { copies: number; minCopies?: number; failoverAfterMs?: number } = { copies: 3 };
+  settings: { copies: number; minCopies?: number } = { copies: 3 };
   stored: StoredRecord = { store: "first", record: undefined, revision: 0 };
   lease = { fence: 0, untilMs: 0 };
   /** Every row that a caller has seen in an answer. */

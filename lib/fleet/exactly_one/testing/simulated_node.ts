@@ -84,14 +84,18 @@ export class SimulatedNode implements PermitSlot {
       const surplusMs = OWNER_SHARE * (this.context.leaseMs - (permit.leaseMs ?? LEASE_MS));
       this.#file = { ...permit, untilMs: permit.untilMs + surplusMs };
     }
-    // A worker that is blocked does not see a withdrawal: its timer stays as it was.
+    // A worker that is blocked does not see an earlier deadline: its timer stays as it was.
     if (this.hasWorker && this.#worker!.fence === permit.fence && permit.untilMs > 0) {
-      this.#worker!.untilMs = this.#file.untilMs;
+      this.#worker!.untilMs = Math.max(this.#worker!.untilMs, this.#file.untilMs);
     }
   }
 
   isBounded(): boolean {
     return true;
+  }
+
+  mayShorten(): boolean {
+    return this.hasWorker;
   }
 
   /** Its service has no data. */
@@ -113,7 +117,7 @@ export class SimulatedNode implements PermitSlot {
     if (renewer === undefined) return;
     if (timeline.now < this.#stalledUntil) return this.#arm(this.#stalledUntil - timeline.now);
     renewer.isWanted = this.#isWanted;
-    renewer.asked = { leaseMs: this.context.leaseMs, mayReplace: true };
+    renewer.askedMs = this.context.leaseMs;
     const request = renewer.next(this.clock.nowMs);
     if (request !== undefined) this.context.ask(this.name, request, (reply) => this.#hear(renewer, reply));
     this.#supervise(renewer.fenceAt(this.clock.nowMs));

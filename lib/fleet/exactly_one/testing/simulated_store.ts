@@ -4,6 +4,8 @@ import { RetryingClient, type StoreGroup } from "../../../store/kv/testing/retry
 import { SimulatedLeaseExpirers } from "../../../store/kv/testing/simulated_lease_expirers.ts";
 import { type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "../lease_renewer.ts";
 
+type Condition = Extract<Action, { kind: "transaction" }>["conditions"][number];
+
 const KEY = "holder";
 const EXPIRY_TICK_MS = 200 * MS;
 const WAY_MS = 3 * MS;
@@ -59,27 +61,41 @@ export class SimulatedStore {
         return read(reply);
       case "claim":
         return command({ kind: "grant_lease", ttlMs: request.leaseMs }, (_, answer) => {
-          if (answer.kind === "lease") command(claim(node, answer.lease), (store) => reply(store, answer.lease));
+          if (answer.kind !== "lease") return;
+          const claim = putIf({ kind: "exists", key: KEY, expected: false }, node, answer.lease);
+          command(claim, (store) => reply(store, answer.lease));
         });
-      case "renew":
+      case "grant":
+        return command({ kind: "grant_lease", ttlMs: request.leaseMs }, (store, answer) => {
+          if (answer.kind === "lease") reply(store, answer.lease);
+        });
+      case "renew": {
+        const { lease, keyFence } = request;
+        const attach = (store: KeyValueStore): void => {
+          const [item] = store.range("nucleus", { key: KEY }).items;
+          if (item?.createRevision !== keyFence || item.lease === lease) return reply(store, lease);
+          const moving = putIf({ kind: "mod_revision", key: KEY, is: "equal", number: item.modRevision }, node, lease);
+          // The agent's write may arrive after it has given up.
+          const { chance, timeline } = this.group;
+          timeline.after(
+            chance.withProbability(0.2) ? chance.next() * 4 * REQUEST_MS_MAX : WAY_MS,
+            () => command(moving, (moved) => reply(moved, lease)),
+          );
+        };
         return read((store) => {
-          if (store.lease(request.lease) === undefined) reply(store);
-          else this.#expirers.keepAlive(leader, request.lease, (kept) => reply(kept, request.lease));
+          if (store.lease(lease) === undefined) reply(store);
+          else this.#expirers.keepAlive(leader, lease, attach);
         });
+      }
       case "revoke":
         return command({ kind: "end_leases", leases: [request.lease] }, (store) => reply(store));
     }
   }
 }
 
-function claim(node: string, lease: number): Action {
+function putIf(condition: Condition, node: string, lease: number): Action {
   const put = { kind: "put", key: KEY, value: new TextEncoder().encode(node), isText: true, lease } as const;
-  return {
-    kind: "transaction",
-    conditions: [{ kind: "exists", key: KEY, expected: false }],
-    success: [put],
-    failure: [],
-  };
+  return { kind: "transaction", conditions: [condition], success: [put], failure: [] };
 }
 
 function keyIn(store: KeyValueStore): OwnerKey | undefined {

@@ -17,7 +17,8 @@ interface TimerFunctions {
 }
 
 let clockFunctions: (ClockFunctions & Errno) | undefined;
-let setTimer: ((atMs: number) => void) | undefined;
+let timerFunctions: (TimerFunctions & Errno) | undefined;
+let ownTimerId: bigint | undefined;
 
 /**
  * Returns the milliseconds since boot, including suspension. This clock is the same for all processes and cannot be
@@ -34,32 +35,39 @@ export function bootMs(): number {
 /**
  * Has the kernel kill this process at a time of `bootMs`, also if it is busy or stopped then. A later call replaces the time.
  * macOS has no such timer: there SIGALRM comes up to a second earlier, and code that handles that signal survives it.
+ * Another thread passes the main thread's `killTimerId`.
  */
-export function dieAt(atMs: number): void {
-  (setTimer ??= makeTimer())(atMs);
+export function dieAt(atMs: number, timerId: bigint = killTimerId()): void {
+  const functions = timers();
+  if (functions === undefined) return void clock().alarm(Math.max(1, Math.floor((atMs - bootMs()) / SECOND)));
+  // A time of zero would stop the timer.
+  const ms = Math.max(1, Math.floor(atMs));
+  const times = BigInt64Array.from([0, 0, Math.floor(ms / SECOND), ms % SECOND * NANOSECONDS_PER_MS], BigInt);
+  if (functions.timer_settime(timerId, TIMER_ABSOLUTE, times, null) !== 0) {
+    throw lastError("setting a timer", functions.errno());
+  }
 }
 
-function makeTimer(): (atMs: number) => void {
-  const { timerLibraries, bootClock } = currentPlatform();
-  if (timerLibraries === undefined) {
-    return (atMs) => void clock().alarm(Math.max(1, Math.floor((atMs - bootMs()) / SECOND)));
-  }
-  const functions = openLibrary<TimerFunctions>(timerLibraries, {
-    timer_create: { args: ["int", "ptr", "ptr"], returns: "int" },
-    timer_settime: { args: ["u64", "int", "ptr", "ptr"], returns: "int" },
-  });
+/** Returns the id of the timer that `dieAt` sets in this thread. */
+export function killTimerId(): bigint {
+  if (ownTimerId !== undefined) return ownTimerId;
+  const functions = timers();
   const event = new Uint8Array(SIGNAL_EVENT.bytes);
   new DataView(event.buffer).setInt32(SIGNAL_EVENT.signalAt, SIGKILL, true);
   const timer = new BigUint64Array(1);
-  if (functions.timer_create(bootClock, event, timer) !== 0) throw lastError("making a timer", functions.errno());
-  return (atMs) => {
-    // A time of zero would stop the timer.
-    const ms = Math.max(1, Math.floor(atMs));
-    const times = BigInt64Array.from([0, 0, Math.floor(ms / SECOND), ms % SECOND * NANOSECONDS_PER_MS], BigInt);
-    if (functions.timer_settime(timer[0]!, TIMER_ABSOLUTE, times, null) !== 0) {
-      throw lastError("setting a timer", functions.errno());
-    }
-  };
+  if (functions !== undefined && functions.timer_create(currentPlatform().bootClock, event, timer) !== 0) {
+    throw lastError("making a timer", functions.errno());
+  }
+  return ownTimerId = timer[0]!;
+}
+
+/** Undefined on macOS. */
+function timers(): (TimerFunctions & Errno) | undefined {
+  const { timerLibraries } = currentPlatform();
+  return timerFunctions ??= timerLibraries && openLibrary<TimerFunctions>(timerLibraries, {
+    timer_create: { args: ["int", "ptr", "ptr"], returns: "int" },
+    timer_settime: { args: ["u64", "int", "ptr", "ptr"], returns: "int" },
+  });
 }
 
 function clock(): ClockFunctions & Errno {

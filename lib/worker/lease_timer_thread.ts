@@ -1,0 +1,31 @@
+/**
+ * Moves the worker's kill timer to each renewed deadline, also while the service's code blocks the main thread. All else
+ * is left to `enforce_lease.ts`. Import it with `import()`, so that the compiled binary has it as a module of its own.
+ */
+import { SECOND } from "../base/mod.ts";
+import { ENDLESS_MS, PermitFile } from "../host/home/mod.ts";
+import { dieAt } from "../host/sys/mod.ts";
+
+declare const self: Worker;
+
+const POLL_MS = 0.5 * SECOND;
+
+/** This module's URL, valid in the compiled binary too. */
+export const url: string = import.meta.url;
+
+interface TimerJob {
+  readonly service: string;
+  readonly fence: number;
+  readonly timerId: bigint;
+}
+
+function keepTimer({ service, fence, timerId }: TimerJob): void {
+  const file = PermitFile.open(service);
+  setInterval(() => {
+    const permit = file?.read();
+    // Only the main thread stops the timer, or ends the worker early together with its children.
+    if (permit?.fence === fence && permit.untilMs > 0 && permit.untilMs !== ENDLESS_MS) dieAt(permit.untilMs, timerId);
+  }, POLL_MS);
+}
+
+if (!Bun.isMainThread) self.onmessage = ({ data }: MessageEvent<TimerJob>): void => keepTimer(data);
