@@ -86,6 +86,7 @@ async function runAgent(
     backupCommand: selfCommand("__backup"),
     hostCommand: selfCommand("__host"),
     bridgeCommand: selfCommand("__bridge"),
+    isDetached: detached,
     command,
     versionCommand: selfCommand("--version"),
   });

@@ -32,6 +32,7 @@
  *     autoscaler/     sets the number of instances by the load
  *     supervisor/     passes events to the core, and performs its effects
  *     services/       deploys services on this node, and reports their status
+ *     hung_disks/     replaces an agent whose data disk hangs, and keeps the next one away from that disk
  *     health/         collects the node's findings, for `cell health` and the dashboard
  *     history/        records what the node does and sees, for `cell history`
  *     api/            the handlers of the agent's RPC methods

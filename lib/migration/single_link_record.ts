@@ -2,7 +2,7 @@
 import { lstatSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../base/mod.ts";
-import { HERE_SUFFIX, hungDisks, ownersOf } from "../host/home/mod.ts";
+import { HERE_SUFFIX, hungDiskAt, hungDiskOf, ownersOf } from "../host/home/mod.ts";
 import { namesIfReadable, syncPath } from "../host/sys/mod.ts";
 import { writeLinkRecord } from "../package/mod.ts";
 
@@ -13,8 +13,9 @@ const FILE = `.shown${HERE_SUFFIX}`;
  * follow a link. So the record must be a regular file, and the service must not run.
  */
 export function servicesWithLinkRecord(root: string): string[] {
+  if (hungDiskAt(join(root, "data"))) return [];
   return namesIfReadable(join(root, "data")).filter((service) =>
-    !hungDisks().has(service) && orElse(() => lstatSync(join(root, "data", service, FILE)).isFile(), false) &&
+    !hungDiskOf(service) && orElse(() => lstatSync(join(root, "data", service, FILE)).isFile(), false) &&
     ownersOf(service).length === 0
   );
 }

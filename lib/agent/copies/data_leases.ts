@@ -1,8 +1,17 @@
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
 import { LeaseManager } from "../../fleet/exactly_one/mod.ts";
 import type { CopyHint } from "../../fleet/mod.ts";
-import { copiesFolder, formatInstanceId, socketFile, uncopiedFolder } from "../../host/home/mod.ts";
+import {
+  copiesFolder,
+  formatInstanceId,
+  type HungDisk,
+  hungDiskAt,
+  hungDiskOf,
+  socketFile,
+  uncopiedFolder,
+} from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Copy, Ownership } from "../ownership/mod.ts";
 import { statsOf } from "../process/mod.ts";
@@ -43,7 +52,7 @@ export class DataLeases extends Ownership {
       placement: () => fleet().placement,
       copies: () => this.node?.copies ?? NO_COPIES,
       hasTask: (service) => options.local.supervisor.tasks.has(service),
-      addCopy: (service) => void this.load().then((node) => node.add(service)),
+      addCopy: (service) => void this.load().then((node) => hungStateOf(service) ?? node.add(service)),
       requestReconcile: (service) => fleet().requestReconcile(service),
     });
     this.manager = leases;
@@ -73,7 +82,7 @@ export class DataLeases extends Ownership {
 
   /** Loads the replication code if this node stores copies of service data. Await it before `begin`. */
   async prepare(): Promise<void> {
-    if (existsSync(copiesFolder()) || existsSync(uncopiedFolder())) await this.load();
+    if (hungDiskAt(copiesFolder()) || existsSync(copiesFolder()) || existsSync(uncopiedFolder())) await this.load();
   }
 
   async load(): Promise<DataNode> {
@@ -90,6 +99,8 @@ export class DataLeases extends Ownership {
   }
 
   override copyOf(service: string): CopyHint | undefined {
+    // Without a hint, placement would take this node for the first owner, and wait for it.
+    if (hungStateOf(service) && this.isCopied(service)) return { epoch: 0, state: "behind" };
     const hint = super.copyOf(service);
     return hint?.state === "ready" && this.options.awaitsImage(service) ? { ...hint, state: "behind" } : hint;
   }
@@ -99,8 +110,9 @@ export class DataLeases extends Ownership {
   }
 
   /** See `TaskLeases.startWait`. */
-  startWait(service: string, sha256: string): Promise<void> | undefined {
-    return this.node?.startWait(service, sha256) ?? this.options.restoreWait(service, sha256);
+  startWait(service: string, sha256: string): Promise<unknown> | undefined {
+    return hungDiskOf(service)?.doubt ?? this.node?.startWait(service, sha256) ??
+      this.options.restoreWait(service, sha256);
   }
 
   /** See `TaskLeases.restorePoint`. */
@@ -148,10 +160,15 @@ export class DataLeases extends Ownership {
   }
 
   async #prepareJoin(): Promise<Disposable> {
-    const join = this.beginJoin();
-    const obstacle = await pollWithin(JOIN_MS_MAX, () => join.prepare(), (found) => found === undefined);
-    if (obstacle === undefined) return join;
-    join[Symbol.dispose]();
+    const pending = this.beginJoin();
+    const obstacle = await pollWithin(JOIN_MS_MAX, () => pending.prepare(), (found) => found === undefined);
+    if (obstacle === undefined) return pending;
+    pending[Symbol.dispose]();
     throw new CellError("FAILED_PRECONDITION", `joining: ${obstacle}`);
   }
+}
+
+/** Returns the disk on which the state of a service's copy hangs. The service has no replica meanwhile. */
+function hungStateOf(service: string): HungDisk | undefined {
+  return hungDiskAt(join(copiesFolder(), service));
 }

@@ -6,17 +6,21 @@ import type { Capture } from "../../data/capture/mod.ts";
 import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import {
+  assertAnswers,
   assertDiskAnswers,
   assertServiceName,
   checkDataDisk,
   copiesFolder,
   dataDirectory,
   home,
+  hungDiskAt,
+  hungDiskOf,
   hungDisks,
   isServiceName,
   isUnrestored,
   PermitFile,
   UNRESTORED_FILE,
+  watchFolder,
 } from "../../host/home/mod.ts";
 import { namesIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { type DataSettings, dataSettings, defaultDataSettings, packageManifest } from "../../package/mod.ts";
@@ -69,9 +73,10 @@ export class DataNode implements DataApi {
     );
   }
 
-  /** Resumes the copies that exist in the home. */
+  /** Resumes the copies that exist in the home. One whose state hangs is resumed when its disk answers. */
   begin(): void {
-    for (const service of namesIfReadable(copiesFolder()).filter(isServiceName)) this.add(service);
+    this.#resumeCopies();
+    for (const { answered } of new Set(hungDisks().values())) void answered.then(() => this.#resumeCopies());
   }
 
   /** Keeps all folders of this node in the cluster's backup from now on. Call it once. */
@@ -99,7 +104,10 @@ export class DataNode implements DataApi {
     return this.#records.isLeaseFree(service);
   }
 
-  /** Returns the copy of a service, and creates it in memory if there is none. Changes no file. */
+  /**
+   * Returns the copy of a service, and creates it in memory if there is none. Changes no file. Throws
+   * FAILED_PRECONDITION if the state of the copy hangs.
+   */
   add(service: string): LocalCopy {
     const known = this.#copies.get(service);
     if (known !== undefined) return known;
@@ -108,23 +116,26 @@ export class DataNode implements DataApi {
     const storedExclude = (): readonly string[] => disk.storedExclude;
     const settings = this.#settingsOf(service, storedExclude);
     const metaFolder = join(copiesFolder(), service);
+    assertAnswers(hungDiskAt(metaFolder));
+    for (const path of [folder, metaFolder]) watchFolder(path);
     const disk: FolderCopy = new FolderCopy({
       folder,
       metaFolder,
       prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
       assertAnswers: () => assertDiskAnswers(service),
+      isStalled: () => hungDiskOf(service)?.doubt !== undefined,
       exclude: () => settings()?.exclude ?? storedExclude(),
       maySwitchToWal: () => settings()?.wal ?? false,
       pids: () => this.options.local.supervisor.pidsOf(service),
       takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
       log,
     });
-    const isDiskFull = (): boolean => !hungDisks().has(service) && hasFullDisk(folder);
+    const isDiskFull = (): boolean => hasFullDisk(folder);
     const ports = { ...this.#portsOf(service), disk, isDiskFull, settings, log };
     const replica = new Replica(ports, hasLeasedWorker(service));
     // A copy's first state creates both paths, and no backup has them. A user may have deleted one.
     const mayHaveBeenCopy = (): boolean =>
-      existsSync(metaFolder) || hungDisks().has(service) || existsSync(join(folder, ID_FILE));
+      existsSync(metaFolder) || hungDiskOf(service) !== undefined || existsSync(join(folder, ID_FILE));
     const copy: LocalCopy & Copy = {
       service,
       folder,
@@ -143,14 +154,16 @@ export class DataNode implements DataApi {
           ? stoppedBackupStatus(service, metaFolder, place, disk.state.epoch)
           : null;
       },
-      hasFiles: () => hungDisks().has(service) || namesIfReadable(folder).some((name) => name !== ID_FILE),
+      hasFiles: () => hungDiskOf(service) !== undefined || namesIfReadable(folder).some((name) => name !== ID_FILE),
       // The time of a restore stays in the home until the next restore.
       isRestored: () => this.options.restoredDataAt(service) !== undefined && !mayHaveBeenCopy(),
       isReplacing: () => this.transfers.isReplacing(service),
     };
     this.#copies.set(service, copy);
     this.ownership.review(service);
-    void outsideCalls(() => this.options.fleet().loaded().then(() => replica.run()));
+    // A replica that ran while its disk has only stalled would give the data up.
+    const ready = (): Promise<unknown> => Promise.all([this.options.fleet().loaded(), hungDiskOf(service)?.doubt]);
+    void outsideCalls(() => ready().then(() => replica.run()));
     return copy;
   }
 
@@ -258,6 +271,13 @@ export class DataNode implements DataApi {
     this.events.close();
     for (const { replica } of this.#copies.values()) replica.close();
     this.#records.close();
+  }
+
+  #resumeCopies(): void {
+    if (hungDiskAt(copiesFolder()) || this.#closed.signal.aborted) return;
+    for (const service of namesIfReadable(copiesFolder()).filter(isServiceName)) {
+      if (!hungDiskAt(join(copiesFolder(), service))) this.add(service);
+    }
   }
 
   #required(service: string): LocalCopy {

@@ -5,7 +5,18 @@ import { hostFolderName, uncopiedAuthor } from "../../backup/cluster/place/mod.t
 import { CellError, holdsWithin, MINUTE, orElse, toCellError } from "../../base/mod.ts";
 import { finishReplacement, WITH_PAUSES } from "../../data/backup/mod.ts";
 import { openCapture } from "../../data/capture/mod.ts";
-import { checkDataDisk, dataDirectory, home, hungDisks, isUnrestored, uncopiedFolder } from "../../host/home/mod.ts";
+import {
+  assertAnswers,
+  checkDataDisk,
+  dataDirectory,
+  home,
+  hungDiskAt,
+  hungDiskOf,
+  isUnrestored,
+  uncopiedFolder,
+  unwatchFolder,
+  watchFolder,
+} from "../../host/home/mod.ts";
 import {
   type DataSettings,
   dataSettings,
@@ -83,6 +94,8 @@ export class UncopiedFolders {
     const wanted = new Map(this.#wanted().map((name) => [keyOf(name), name]));
     for (const [key, { service, hostPath }] of this.#open) {
       if (wanted.has(key)) continue;
+      const isShared = wanted.values().some((other) => other.hostPath === hostPath);
+      if (hostPath !== undefined && !isShared && !this.#isEnding) unwatchFolder(hostPath);
       if (hostPath === undefined && this.isCopy(service)) void this.#close(key, false);
       // The workers of a service that has left this node still write while they drain.
       else if (this.#releaseOf(service) !== undefined || !this.#isRunning(service)) void this.#close(key, true);
@@ -171,6 +184,9 @@ export class UncopiedFolders {
     if (hostPath === undefined) {
       checkDataDisk(service);
       this.beforeStart(service);
+    } else {
+      assertAnswers(hungDiskAt(hostPath));
+      watchFolder(hostPath);
     }
     const folder = hostPath ?? dataDirectory(service);
     const host = hostPath === undefined ? undefined : new HostFolder(hostPath, metaFolder, () => places().place);
@@ -244,7 +260,7 @@ export class UncopiedFolders {
     const { deployed } = this.options.local.supervisor;
     const stored = deployed.get(service);
     const sha256 = stored?.releases.at(-1)?.package;
-    if (sha256 === undefined || isLent(stored!) || deployed.isRole(service) || hungDisks().has(service)) {
+    if (sha256 === undefined || isLent(stored!) || deployed.isRole(service) || hungDiskOf(service)) {
       return undefined;
     }
     const known = this.#releases.get(service);

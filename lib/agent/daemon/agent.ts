@@ -4,7 +4,8 @@ import type { NodeStatus } from "../../service/agent_api/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 import type { AgentProcess } from "../api/mod.ts";
 import { assertRestoreFinished, recoverRestore } from "../../backup/home/mod.ts";
-import { assertNetworkStarts, findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "../health/mod.ts";
+import { assertNetworkStarts } from "../health/mod.ts";
+import { watchDisks } from "../hung_disks/mod.ts";
 import { evictStaleAgents } from "../process/mod.ts";
 import { migrateHome } from "../../migration/mod.ts";
 import { StateStore } from "../../state/mod.ts";
@@ -36,8 +37,8 @@ export class Agent implements AgentProcess {
     const settled = recoverRestore();
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
     assertRestoreFinished();
+    await watchDisks(options);
     const settings = initHome();
-    await findHungDisks(log);
     await migrateHome(home(), (line) => log(`warn: ${line}`));
     using cleanup = new DisposableStack();
     const store = cleanup.adopt(StateStore.open(stateFile()), (opened) => opened.close());
@@ -59,11 +60,7 @@ export class Agent implements AgentProcess {
   ) {
     const rolesRenewed = (): Promise<void> => this.#lifecycle.settled();
     this.parts = new AgentParts({ ...options, agent: this, claim: host.claim, settings, store, rolesRenewed });
-    this.#lifecycle = new Lifecycle({
-      // The lowest phase ends last, so an agent that freezes on its way out leaves all disks suspect.
-      disks: [{ pause: suspectOnlyHungDisks, resume: suspectAllDisks, stop: suspectOnlyHungDisks }],
-      ...phasesOf(this.parts),
-    });
+    this.#lifecycle = new Lifecycle(phasesOf(this.parts));
   }
 
   get heartbeatMs(): number {

@@ -20,6 +20,8 @@ export interface AgentOptions extends RolesOptions {
   readonly backupCommand?: readonly string[];
   /** The command that signs a registry author's weekly `alive` record. */
   readonly aliveCommand?: readonly string[];
+  /** Whether no parent waits for this process. @default false */
+  readonly isDetached?: boolean;
   /** The command line of this process. An upgrade executes it again. */
   readonly command: readonly string[];
   /** The command that prints the version of the binary at `command`. An upgrade runs it first, as a check. */

@@ -17,6 +17,7 @@
  *
  * **An upgrade** executes the new binary in the place of the old one (`binary_upgrade.ts`).
  *
- * **A hung agent** is replaced by systemd (`systemd_watchdog.ts`).
+ * **A hung agent** replaces itself if a data disk is the cause (`../hung_disks`). Otherwise systemd replaces it
+ * (`systemd_watchdog.ts`).
  */
 export { runNodeAgent } from "./run_node_agent.ts";

@@ -1,7 +1,7 @@
 import { statfsSync } from "node:fs";
 import { join } from "node:path";
 import { MIB, orElse } from "../../base/mod.ts";
-import { home, isHomeReadOnly } from "../../host/home/mod.ts";
+import { home, hungDiskAt, isHomeReadOnly } from "../../host/home/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** A disk with less free space counts as full. One instance's log may grow by this much. */
@@ -38,7 +38,7 @@ export function hasFullDisk(path: string): boolean {
 }
 
 function lackOf(path: string): string | undefined {
-  const disk = orElse(() => statfsSync(path), undefined);
+  const disk = hungDiskAt(path) ? undefined : orElse(() => statfsSync(path), undefined);
   // A missing folder is no disk problem, and some network file systems do not tell their size.
   if (disk === undefined || disk.blocks === 0) return undefined;
   const { bavail, bsize, blocks, files, ffree } = disk;

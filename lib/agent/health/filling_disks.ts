@@ -2,8 +2,7 @@ import { statfsSync, type StatsFs, statSync } from "node:fs";
 import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { answerWithin, counted, formatSize, GIB, HOUR, MINUTE, MS, orElse } from "../../base/mod.ts";
-import { copiesFolder, home, hungDisks } from "../../host/home/mod.ts";
-import { namesIfReadable } from "../../host/sys/mod.ts";
+import { copiesFolder, dataFolderNames, home, hungDiskAt, hungDiskOf } from "../../host/home/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { GROWING_FOLDERS, hasFullDisk } from "./disk_findings.ts";
 import { type Shortage, SupplyTrend } from "./supply_trend.ts";
@@ -56,7 +55,7 @@ export class FillingDisks {
   async #readServiceDisks(): Promise<void> {
     const data = join(home(), "data");
     const readings: Reading[] = [];
-    for (const service of namesIfReadable(data).filter((service) => !hungDisks().has(service)).sort()) {
+    for (const service of dataFolderNames().filter((service) => !hungDiskOf(service)).sort()) {
       const path = join(data, service);
       try {
         readings.push({ path, device: (await stat(path)).dev, disk: await statfs(path) });
@@ -70,7 +69,8 @@ export class FillingDisks {
 
 /** Each of these folders may have a disk of its own. */
 function readHomeDisks(): Reading[] {
-  const paths = [...GROWING_FOLDERS.map((folder) => join(home(), folder)), copiesFolder()];
+  const paths = [...GROWING_FOLDERS.map((folder) => join(home(), folder)), copiesFolder()]
+    .filter((path) => !hungDiskAt(path));
   return paths.flatMap((path) => orElse(() => [{ path, device: statSync(path).dev, disk: statfsSync(path) }], []));
 }
 

@@ -11,7 +11,6 @@
  */
 export { hasFullDisk } from "./disk_findings.ts";
 export { askGatewayListener, askGatewayRequests } from "./gateway_requests.ts";
-export { findHungDisks, suspectAllDisks, suspectOnlyHungDisks } from "./hung_disk_watch.ts";
 export { VerificationService } from "./verification_service.ts";
 export { machineUsage } from "./machine_usage.ts";
 export { type AgentSource, NodeFindings } from "./node_findings.ts";

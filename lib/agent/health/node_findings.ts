@@ -6,7 +6,7 @@ import { type LocalServices, withError } from "../services/mod.ts";
 import { crashFindings } from "./crash_reports.ts";
 import { diskFindings } from "./disk_findings.ts";
 import { FillingDisks } from "./filling_disks.ts";
-import { hungDiskFindings } from "./hung_disk_watch.ts";
+import { hungDiskFindings } from "../hung_disks/mod.ts";
 import { programFindings } from "./program_findings.ts";
 import { GATEWAY, GatewayFindings, storeFindings } from "./role_findings.ts";
 import { secretFindings } from "./secret_findings.ts";

@@ -26,7 +26,7 @@ export interface TaskLeases {
    * Returns what a process of this package has to await before it starts, if anything: a package without `[cell.data]`
    * detaches this node's copy, which must be idle for that.
    */
-  startWait(service: string, sha256: string): Promise<void> | undefined;
+  startWait(service: string, sha256: string): Promise<unknown> | undefined;
   /**
    * Backs up the service's data before its newest release's `before_release`, within seconds. Returns the time to which
    * a restore would undo that command; undefined if there is no such backup.

@@ -31,7 +31,8 @@
  * `quiet_files.ts` tells a restarted agent which files it need not read.
  *
  * Reads are synchronous, because all readers share the images, descriptors and scratch buffers, and none may change them
- * within another's step. Each read is short and no open waits (`confined_folder.ts`), but a hung disk stalls the agent.
+ * within another's step. Each read is short and no open waits (`confined_folder.ts`), but a hung disk stalls the agent,
+ * which is then replaced (`lib/agent/hung_disks`).
  *
  * Turned down: intercepting every service. A filter cannot tell SQLite's files or sockets from other descriptors, so each
  * write to them would take 27 µs instead of 1, and a typed service would need a second process as its listener.

@@ -7,8 +7,10 @@ export interface FolderCopyOptions extends Pick<CaptureOptions, "pids"> {
   readonly metaFolder: string;
   /** Creates the data folder. Throws if its disk is not available. */
   prepareFolder(): void;
-  /** Throws while any call on the data folder would hang. The copy is not intact meanwhile. */
+  /** Throws while any call on the data folder would hang. The copy is not intact meanwhile, unless `isStalled`. */
   readonly assertAnswers?: () => void;
+  /** Whether the disk does not answer, but may do so in a moment. */
+  readonly isStalled?: () => boolean;
   exclude(): readonly string[];
   /** See `CaptureOptions.maySwitchToWal`. */
   readonly maySwitchToWal?: () => boolean;

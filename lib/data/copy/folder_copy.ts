@@ -77,8 +77,9 @@ export class FolderCopy implements CopyDisk {
   }
 
   isIntact(): boolean {
-    const { assertAnswers = () => {}, folder } = this.options;
-    return this.#stored !== undefined && succeeds(assertAnswers) && idIn(folder) === this.#stored.id;
+    const { assertAnswers = () => {}, isStalled = () => false, folder } = this.options;
+    if (this.#stored === undefined) return false;
+    return succeeds(assertAnswers) ? idIn(folder) === this.#stored.id : isStalled();
   }
 
   replicatedChecksum(table: FileTable): string {

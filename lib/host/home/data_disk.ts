@@ -13,11 +13,13 @@ import {
   rmSync,
   statSync,
 } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { CellError, orElse, shellText, succeeds } from "../../base/mod.ts";
-import { replaceFile } from "../sys/mod.ts";
+import { namesIfReadable, replaceFile } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
-import { assertDiskAnswers } from "./hung_disks.ts";
+import { assertAnswers, type HungDisk, hungDiskAt, hungDisks } from "./hung_disks.ts";
+import { mountPointOf } from "./mount_point.ts";
+import { watchFolder } from "./watched_folders.ts";
 
 /**
  * Records on which disk a service's folder lies, before an instance starts. Throws UNAVAILABLE if the disk of the last start is not
@@ -25,6 +27,7 @@ import { assertDiskAnswers } from "./hung_disks.ts";
  */
 export function checkDataDisk(service: string): void {
   assertDiskAnswers(service);
+  watchFolder(join(home(), "data", service));
   const realHome = realpathSync(home());
   const folder = join(realHome, "data", service);
   const record = join(realHome, "mounts", service);
@@ -50,18 +53,22 @@ export function isDataDiskMissing(service: string): boolean {
   return isUnmounted(service, folder);
 }
 
-/**
- * Returns the recorded mount points of the data folders that are links to another disk, or mount points themselves, by
- * service. It touches none of those disks.
- */
-export function ownDataDisks(): Map<string, string> {
-  const entries = orElse(() => readdirSync(join(home(), "data"), { withFileTypes: true }), []);
-  return new Map(entries.flatMap((entry): [string, string][] => {
-    const mountPoint = recordedMountPoint(entry.name);
-    // The agent cannot do without a disk through which it reaches its home.
-    if (mountPoint === undefined || realpathSync(home()).startsWith(join(mountPoint, "/"))) return [];
-    return entry.isSymbolicLink() || basename(mountPoint) === entry.name ? [[entry.name, mountPoint]] : [];
-  }));
+/** Returns the disk on which a service's data folder, or the state of its copy, hangs. */
+export function hungDiskOf(service: string): HungDisk | undefined {
+  if (hungDisks().size === 0) return undefined;
+  // A service without a copy does not need `copies/`.
+  return hungDiskAt(join(home(), "data", service)) ?? hungDisks().get(join(home(), "copies", service));
+}
+
+/** Throws FAILED_PRECONDITION if a service's files are on a disk that hangs. */
+export function assertDiskAnswers(service: string): void {
+  assertAnswers(hungDiskOf(service));
+}
+
+/** Lists `data/`. Empty if that is missing, or hangs. */
+export function dataFolderNames(): string[] {
+  const data = join(home(), "data");
+  return hungDiskAt(data) === undefined ? namesIfReadable(data) : [];
 }
 
 function recordedMountPoint(service: string): string | undefined {
@@ -71,15 +78,6 @@ function recordedMountPoint(service: string): string | undefined {
 function isUnmounted(service: string, folder: string): boolean {
   const recorded = recordedMountPoint(service);
   return recorded !== undefined && mountPointOf(recorded) !== recorded && !hasNewerFiles(service, folder);
-}
-
-/** The top folder of the file system that has `path`, or the nearest existing folder above it. */
-function mountPointOf(path: string): string {
-  if (!existsSync(path)) return mountPointOf(dirname(path));
-  let top = realpathSync(path);
-  const { dev } = statSync(top);
-  while (top !== dirname(top) && statSync(dirname(top)).dev === dev) top = dirname(top);
-  return top;
 }
 
 /**

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { CellError, type Code, errorCode, orElse, orThrow, shellText } from "../../base/mod.ts";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
-import { assertDiskAnswers } from "./hung_disks.ts";
+import { assertAnswers, hungDiskAt } from "./hung_disks.ts";
 import { sudoCommand } from "./sudo_command.ts";
 import { findTomlFile } from "../toml/mod.ts";
 
@@ -91,8 +91,8 @@ export function registryDirectory(): string {
 export function dataDirectory(service?: string): string {
   const data = innerDirectory("data");
   if (service === undefined) return data;
-  assertDiskAnswers(service);
   const path = join(data, service);
+  assertAnswers(hungDiskAt(path));
   ensure(path, INNER_FORBIDDEN_BITS);
   return path;
 }
@@ -242,7 +242,7 @@ function innerDirectory(name: string): string {
     throw new CellError("FAILED_PRECONDITION", `using ${path}: the home of this process was removed or moved`);
   }
   ensure(home(), HOME_FORBIDDEN_BITS);
-  ensure(path, INNER_FORBIDDEN_BITS);
+  if (hungDiskAt(path) === undefined) ensure(path, INNER_FORBIDDEN_BITS);
   return path;
 }
 

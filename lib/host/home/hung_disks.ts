@@ -1,31 +1,44 @@
 /**
- * The data folders whose disks do not answer, as far as this process knows. Most file calls are synchronous, so one call
- * on such a folder would freeze the whole process.
+ * The folders whose disks do not answer, as far as this process knows. Most file calls are synchronous, so one call on
+ * such a folder would freeze the whole process.
  */
 import { CellError } from "../../base/mod.ts";
 
-/** The real path of each disk's mount point, by service. */
-const mountPoints = new Map<string, string>();
-
-/** Notes the mount point on which a service's folder hangs, or with undefined that the folder answers. */
-export function setHungDisk(service: string, mountPoint: string | undefined): void {
-  if (mountPoint === undefined) mountPoints.delete(service);
-  else mountPoints.set(service, mountPoint);
+/** A disk that does not answer. */
+export interface HungDisk {
+  /** The real path of its mount point. */
+  readonly mountPoint: string;
+  /** Resolves when the disk has answered, or has been silent for too long. Until then it may only have stalled. */
+  doubt: Promise<unknown> | undefined;
+  /** Resolves when its folders may be touched again. */
+  readonly answered: Promise<unknown>;
 }
 
-/** The mount points of the data folders that must not be touched, by service. */
-export function hungDisks(): ReadonlyMap<string, string> {
-  return mountPoints;
+const disks = new Map<string, HungDisk>();
+
+/** Notes the disk on which a folder hangs, or with undefined that the folder answers. */
+export function setHungDisk(folder: string, disk: HungDisk | undefined): void {
+  if (disk === undefined) disks.delete(folder);
+  else disks.set(folder, disk);
 }
 
-/** Whether a real path is one of `hungDisks`. */
+/** The disks of the folders that must not be touched, by folder. */
+export function hungDisks(): ReadonlyMap<string, HungDisk> {
+  return disks;
+}
+
+/** Returns the disk that keeps a path from being touched; undefined if the path is in none of `hungDisks`. */
+export function hungDiskAt(path: string): HungDisk | undefined {
+  return disks.entries().find(([folder]) => path === folder || path.startsWith(`${folder}/`))?.[1];
+}
+
+/** Whether a real path is the mount point of one of `hungDisks`. */
 export function isHungMountPoint(path: string): boolean {
-  return mountPoints.values().some((mountPoint) => mountPoint === path);
+  return disks.values().some(({ mountPoint }) => mountPoint === path);
 }
 
-/** Throws FAILED_PRECONDITION if a service's data folder must not be touched. */
-export function assertDiskAnswers(service: string): void {
-  const mountPoint = mountPoints.get(service);
-  if (mountPoint === undefined) return;
-  throw new CellError("FAILED_PRECONDITION", `its files are on ${mountPoint}, which does not answer`);
+/** Throws FAILED_PRECONDITION if there is such a disk. */
+export function assertAnswers(disk: HungDisk | undefined): void {
+  if (disk === undefined) return;
+  throw new CellError("FAILED_PRECONDITION", `its files are on ${disk.mountPoint}, which does not answer`);
 }

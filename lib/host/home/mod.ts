@@ -38,9 +38,10 @@
  * causes an error that names the key.
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
-export { checkDataDisk, isDataDiskMissing, ownDataDisks } from "./data_disk.ts";
+export { assertDiskAnswers, checkDataDisk, dataFolderNames, hungDiskOf, isDataDiskMissing } from "./data_disk.ts";
 export { isUnrestored, UNRESTORED_FILE } from "./unrestored_data.ts";
-export { assertDiskAnswers, hungDisks, isHungMountPoint, setHungDisk } from "./hung_disks.ts";
+export { assertAnswers, type HungDisk, hungDiskAt, hungDisks, isHungMountPoint, setHungDisk } from "./hung_disks.ts";
+export { unwatchFolder, watchedFolders, watchedFoldersChanged, watchFolder } from "./watched_folders.ts";
 export { restrictSecretFiles } from "./restrict_secret_files.ts";
 export * from "./service_names/process_ancestry.ts";
 export type { Claim, ClaimState, InstanceOrigin } from "./service_names/held_claim.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { home } from "./home_paths.ts";
-import { hungDisks } from "./hung_disks.ts";
+import { hungDiskOf } from "./data_disk.ts";
 
 /**
  * The file that a restore leaves in the folder of a service whose data it could not bring back. It keeps the service from
@@ -11,5 +11,5 @@ export const UNRESTORED_FILE = ".cell-unrestored";
 
 /** Whether a service's folder has `UNRESTORED_FILE`. */
 export function isUnrestored(service: string): boolean {
-  return !hungDisks().has(service) && existsSync(join(home(), "data", service, UNRESTORED_FILE));
+  return !hungDiskOf(service) && existsSync(join(home(), "data", service, UNRESTORED_FILE));
 }

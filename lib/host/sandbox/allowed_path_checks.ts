@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from "node:fs";
-import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { orElse } from "../../base/mod.ts";
-import { home, hungDisks } from "../home/mod.ts";
+import { home, hungDiskAt, hungDisks } from "../home/mod.ts";
 import type { CapsidSettings } from "./capsid_settings.ts";
 
 /** The maximum number of symlinks that the kernel follows in one path. */
@@ -36,11 +36,12 @@ export function resolvedPath(path: string): string {
 export function homePlaces(service?: string): string[] {
   const real = resolvedPath(home());
   const own = service === undefined ? undefined : resolvedPath(join(real, "data", service));
-  const hungFolders = [...hungDisks().keys()].map((name) => join(real, "data", name));
-  const hungPlaces = [...hungDisks().values()].filter((mountPoint) => !isWithin(mountPoint, real));
-  const linked = [real, join(real, "data")].filter(existsSync)
+  const answers = (path: string): boolean => hungDiskAt(join(home(), relative(real, path))) === undefined;
+  const hungPlaces = [...hungDisks()].filter(([folder]) => isWithin(folder, home()))
+    .map(([, { mountPoint }]) => mountPoint).filter((mountPoint) => !isWithin(mountPoint, real));
+  const linked = [real, join(real, "data")].filter(answers).filter(existsSync)
     .flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
-    .filter((path) => !hungFolders.includes(path))
+    .filter(answers)
     .filter((path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() && existsSync(path))
     .map((path) => realpathSync(path))
     .filter((path) => path !== own && statSync(path).isDirectory() && !isWithin(path, real) && !isWithin(real, path));

@@ -79,6 +79,7 @@ export { leaveProcessor, requestShortSlices, runnableThreads, yieldProcessor } f
 export type { SharedMemoryKind } from "./ffi/platform_table.ts";
 export { createSharedMemory, openSharedMemory } from "./memory/shared_memory.ts";
 export type { SharedMemory, SharedMemoryHandle } from "./memory/mapped_memory.ts";
+export { exitAtOnce } from "./process/exit_at_once.ts";
 export { execute, inheritable, releaseSignals } from "./process/execve.ts";
 export { isHungUp, isReadableWithin } from "./files/poll_descriptor.ts";
 export { jsonIfReadable, namesIfPresent, namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";

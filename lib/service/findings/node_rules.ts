@@ -137,7 +137,7 @@ export const NODE_RULES = {
     severity: "problem",
     fails: "cluster",
     isPerNode: true,
-    meaning: "The disk of a service's folder did not answer when the agent started, so the node does without it.",
+    meaning: "The disk of a service's folder has not answered for 10 s, so the node does without it.",
     advice: "Repair the disk or its file server, or unmount it. The node uses the folder again as soon as it answers.",
   },
   "sandbox-missing": {

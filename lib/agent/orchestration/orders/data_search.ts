@@ -7,7 +7,15 @@ import { join, relative, sep } from "node:path";
 import { errorCode, MIB, orElse } from "../../../base/mod.ts";
 import { namesIn, openToRead, statusOf } from "../../../data/changes/mod.ts";
 import { databaseOf, PathFilter } from "../../../data/watch/mod.ts";
-import { copiesFolder, HERE_SUFFIX, home, hungDisks, isDataDiskMissing, readJson } from "../../../host/home/mod.ts";
+import {
+  copiesFolder,
+  HERE_SUFFIX,
+  home,
+  hungDiskAt,
+  hungDiskOf,
+  isDataDiskMissing,
+  readJson,
+} from "../../../host/home/mod.ts";
 import { joinPath, systemPath } from "../../../host/sys/file_events/mod.ts";
 import { FILLED_FILE, isLinkIntoPackage, packageManifest, viewSharedAtMs } from "../../../package/mod.ts";
 
@@ -45,10 +53,11 @@ export class DataSearch {
   /** Returns the first path with data in or below `changed` and `paths`, or null. Yields after each path. */
   *steps(paths: string[]): Generator<undefined, string | null, void> {
     const { service, changed } = this;
-    const role = readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role);
+    const stateFile = join(copiesFolder(), service, "state.json");
+    const role = hungDiskAt(stateFile) ? undefined : readJson(stateFile, ({ role }: { role: string }) => role);
     // A follower's copy of another node's files does not tie the service to this node.
     if (role === "follower") return null;
-    if (hungDisks().has(service)) return "";
+    if (hungDiskOf(service)) return "";
     const shownAtMs = viewSharedAtMs(service);
     for (let next = 0; changed.size > 0 || next < paths.length; yield) {
       const [path = paths[next++]!] = changed;

@@ -1,5 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import { CellError, hasReason, isPin, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
 import {
   type DesiredState,
@@ -12,7 +11,7 @@ import {
   type SupervisorPort,
 } from "../../../fleet/mod.ts";
 import { decodeRules } from "../../../service/scaling_rules/mod.ts";
-import { home } from "../../../host/home/mod.ts";
+import { dataFolderNames } from "../../../host/home/mod.ts";
 import {
   beforeReleaseOf,
   conditionsOfPackage,
@@ -101,8 +100,9 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   names(): string[] {
-    const folders = orElse(() => readdirSync(join(home(), "data")), []);
-    return [...new Set([...this.options.local.supervisor.deployed.all().map(({ name }) => name), ...folders])];
+    return [
+      ...new Set([...this.options.local.supervisor.deployed.all().map(({ name }) => name), ...dataFolderNames()]),
+    ];
   }
 
   view(service: string): LocalState | undefined {

@@ -10,6 +10,7 @@ import {
   sandboxMarkOf,
 } from "../../sys/mod.ts";
 import { firstInstanceOf, idsOf, instanceOfProcess, servedNames } from "./name_owners.ts";
+import { dataFolderNames } from "../data_disk.ts";
 import { home } from "../home_paths.ts";
 import { isAlive } from "./name_lock.ts";
 import { isServiceName, NUCLEUS } from "./name_validation.ts";
@@ -122,18 +123,13 @@ function ancestorsOf(pid: number): number[] {
  * `data/` reveal.
  */
 function knownNames(): string[] {
-  return [...servedNames(), ...filesIn("data").filter(isServiceName)];
+  return [...servedNames(), ...dataFolderNames().filter(isServiceName)];
 }
 
 /** Like `knownNames`, but without testing locks and without duplicates. */
 function listedNames(): string[] {
-  const running = idsOf(filesIn("run")).map(({ service }) => service);
-  return [...new Set([...running, ...filesIn("data").filter(isServiceName)])];
-}
-
-function filesIn(folder: "data" | "run"): string[] {
-  // The folders are missing before the first deploy, and in a sandbox.
-  return namesIfReadable(join(home(), folder));
+  const running = idsOf(namesIfReadable(join(home(), "run"))).map(({ service }) => service);
+  return [...new Set([...running, ...dataFolderNames().filter(isServiceName)])];
 }
 
 function markOfService(service: string): bigint {

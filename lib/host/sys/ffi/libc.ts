@@ -21,6 +21,7 @@ export interface Libc extends Errno {
   poll(descriptors: Uint8Array, count: number, timeoutMs: number): number;
   sched_yield(): number;
   setsid(): number;
+  _exit(code: number): never;
   setrlimit(resource: number, limits: Uint8Array): number;
   waitpid(pid: number, status: Uint8Array, options: number): number;
   sigaction(signal: number, action: Uint8Array | null, old: Uint8Array | null): number;
@@ -65,6 +66,7 @@ function open(platform: Platform): Libc {
     execve: { args: ["ptr", "ptr", "ptr"], returns: "int" },
     poll: { args: ["ptr", "u64", "int"], returns: "int" },
     sched_yield: { args: [], returns: "int" },
+    _exit: { args: ["int"], returns: "void" },
     setsid: { args: [], returns: "int" },
     setrlimit: { args: ["int", "ptr"], returns: "int" },
     waitpid: { args: ["int", "ptr", "int"], returns: "int" },
