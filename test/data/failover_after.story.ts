@@ -12,7 +12,7 @@ import { deployStock, untilInSync } from "../release/fixtures/stock_service_fixt
 import { makeLeader, untilVoting } from "../release/fixtures/store_member_controls.ts";
 import { install } from "../release/fixtures/upgrade_methods.ts";
 import { otherBuild, runs } from "../upgrade/binaries.ts";
-import { deployOrders, settledOwner, workerPid } from "./fixtures/short_lease_stage.ts";
+import { deployOrders, leaseOf, settledOwner, untilLease, workerPid } from "./fixtures/short_lease_stage.ts";
 
 /** Of the 2.5 s, the renewal needs some after the stall, above all if the store has a new leader by then. */
 const STALL_MS = 1.5 * SECOND;
@@ -22,15 +22,10 @@ const BLOCK_MS = 10 * SECOND;
 const LONG_STALL_MS = 4 * SECOND;
 const [STALLS, STALL_EVERY_MS] = IS_SOAK ? [60, 1 * MINUTE] : [3, 10 * SECOND];
 
-/** The lease that the store has granted for a service. */
-async function leaseOf(node: ClusterNode, service: string): Promise<{ secs: number } | undefined> {
-  const leases = await node.call<{ ttl_secs: number; keys: string[] }[]>("consensus", "leases");
-  const found = leases.find(({ keys }) => keys.includes(`cell/exactly-one/${service}`));
-  return found && { secs: found.ttl_secs };
-}
-
-async function untilLease(node: ClusterNode, service: string, secs: number): Promise<void> {
-  await until(async () => (await leaseOf(node, service))?.secs === secs, `a lease of ${secs} s`, MINUTE);
+/** It changes whenever the lease has lapsed. */
+async function fenceOf(node: ClusterNode, service: string): Promise<number> {
+  const item = await node.call<{ create_revision: number }>("consensus", "read", `key=cell/exactly-one/${service}`);
+  return item.create_revision;
 }
 
 test.skipIf(whyNoHomeStage() !== undefined)(
@@ -57,7 +52,7 @@ test.skipIf(whyNoHomeStage() !== undefined)(
       await untilLease(vps, "orders", 5);
       await disturb();
       await Bun.sleep(PERMIT_OVER_MS);
-      expect(await workerPid(vps), `the worker after ${name}`).toBe(pid);
+      expect(await until(() => workerPid(vps), "a worker"), `the worker after ${name}`).toBe(pid);
     }
 
     await stage.boot("ann");
@@ -85,14 +80,13 @@ test.skipIf(process.platform !== "linux")("the shortest lease outlasts an upgrad
   await untilVoting(ann, 3);
   await untilInSync(ann, 3);
   await untilLease(ann, "stock", 5);
-  const pids = (): Promise<(number | undefined)[]> =>
-    Promise.all([ann, bob, cid].map((node) => workerPid(node, "stock")));
-  const before = await pids();
+  const ownerOf = async (): Promise<string> => (await ann.json<{ owner: string }>(["data", "stock", "--json"])).owner;
+  const before = [await ownerOf(), await fenceOf(ann, "stock")];
   const newer = otherBuild(ann.folder, 1);
   await ann.ok(["upgrade", "--from", newer]);
   for (const node of [ann, bob, cid]) expect(await runs(node, newer)).toBe(true);
   await untilLease(ann, "stock", 5);
-  expect(await pids()).toEqual(before);
+  expect([await ownerOf(), await fenceOf(ann, "stock")]).toEqual(before);
 }, 4 * MINUTE);
 
 test.skipIf(whyNoHomeStage() !== undefined)(

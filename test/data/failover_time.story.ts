@@ -6,27 +6,14 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
-import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
-import type { MemberStatus } from "../../lib/store/client/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { type ClusterNode, type HomeMachine, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
+import { settledOwner, untilLease } from "./fixtures/short_lease_stage.ts";
 import { SQL_SERVICE } from "./fixtures/sql_service.ts";
 
 /** Gossip alone needs at least 35 s to declare a node failed. */
-const FAILOVER_MS_MAX = 30 * SECOND;
-const STALL_MS = 5 * SECOND;
-
-/** Waits until any one machine may be lost, and returns the owner's. */
-async function settledOwner(node: ClusterNode): Promise<HomeMachine> {
-  const owner = async (): Promise<string | undefined> => {
-    const members = await node.json<MemberStatus[]>(["consensus", "members", "--json"]);
-    const { copies } = await node.json<OwnedDataStatus>(["data", "orders", "--json"]);
-    const voters = members.filter(({ role, is_reachable }) => role !== "learner" && is_reachable);
-    const isInSync = copies.map(({ state }) => state).join() === "owner,in sync,in sync";
-    return voters.length === 3 && isInSync ? copies[0]!.node : undefined;
-  };
-  return await until(() => owner().catch(() => undefined), "three copies and three voters", 2 * MINUTE) as HomeMachine;
-}
+const FAILOVER_MS_MAX = 10 * SECOND;
+const STALL_MS = 1.5 * SECOND;
 
 test.skipIf(!IS_SOAK || whyNoHomeStage() !== undefined)(
   "the owner keeps its service through a restart and a stall, and loses it with its lease after a power cut",
@@ -51,6 +38,7 @@ test.skipIf(!IS_SOAK || whyNoHomeStage() !== undefined)(
 
     for (const caller of [stage.node("ann"), vps]) {
       const owner = await settledOwner(caller);
+      await untilLease(caller, "orders", 5);
       const cutAtMs = performance.now();
       await stage.cutPower(owner);
       const write = ["call", "orders", "sql", `REPLACE INTO lost VALUES ('${owner}')`];

@@ -100,6 +100,7 @@ async function untilRecovered(node: ClusterNode): Promise<void> {
 for (
   const [path, hang] of [
     ["data/photos", loseServer],
+    ["data/photos", freeze],
     ["copies/photos", loseServer],
     ["data", loseServer],
   ] as const

@@ -6,7 +6,6 @@
  * @not in CI
  */
 import { expect, test } from "bun:test";
-import { join } from "node:path";
 import type { RestoreReport } from "../../cmd/restore/run_restore.ts";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
@@ -17,7 +16,7 @@ import { lacksImages } from "../import/add/images.ts";
 import { NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
 import { Client } from "../year/client.ts";
 import { PATIENCE_MS, YearStage } from "../year/year_stage.ts";
-import { addSetting, importAlbum, importShop, KeySite, PHOTOS, writeNotes, writeSensor } from "./sites.ts";
+import { importAlbum, importShop, KeySite, PHOTOS, writeNotes, writeSensor } from "./sites.ts";
 
 const BOARDS = ["attic", "cellar"];
 const WITH_COPIES = ["notes", "shop-postgres", "db"];
@@ -80,8 +79,6 @@ async function upgradeAndDeploy(stage: YearStage): Promise<void> {
   await stage.cell(`secret set sensor TOKEN --new < ${stage.laptop.write("token", "sesame")}`);
   const deploys = ["shop", "album", "sensor --keep 1 --where node=attic"];
   await Promise.all(deploys.map((args) => follow(stage, `cell deploy ${args}`)));
-  addSetting(join(stage.laptop.folder, "shop/cells/postgres/cell.toml"), "[cell.data]", 'failover_after = "5s"');
-  await follow(stage, "cell deploy shop");
 }
 
 async function rebootEach(stage: YearStage, clients: readonly Client[]): Promise<void> {

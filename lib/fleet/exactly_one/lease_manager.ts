@@ -1,5 +1,5 @@
 import { CellError, holdsWithin, LEASE_MS, Notifier, SECOND, toCellError, withReason } from "../../base/mod.ts";
-import { PermitFile } from "../../host/home/mod.ts";
+import { hungDiskOf, PermitFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../store/client/mod.ts";
 import { bootMs } from "../../host/sys/mod.ts";
@@ -198,6 +198,8 @@ export class LeaseManager {
     entry.slot.restore();
     const asked = this.#isRestarting ? LEASE_MS : this.options.askedLease(service);
     renewer.askedMs = this.#machineLease.lengthOf(asked, renewer.isExempt, Date.now());
+    const disk = hungDiskOf(service);
+    renewer.isWorkerStuck = disk !== undefined && disk.doubt === undefined;
     const request = renewer.next(nowMs);
     if (request !== undefined) void this.#send(service, entry, request);
     if (renewer.isOver) this.#drop(service, entry);

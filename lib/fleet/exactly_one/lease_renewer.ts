@@ -77,6 +77,8 @@ export interface PermitSlot {
 export class LeaseRenewer {
   /** Whether the cluster's placement has chosen this node to run the service. */
   isWanted = false;
+  /** Whether the worker may never end, because its disk hangs. The driver sets it before each `next`. */
+  isWorkerStuck = false;
   /** The length that the lease should have; undefined to keep it. The driver sets it before each `next`. */
   askedMs: number | undefined;
   /** Why the last request has failed; undefined if it has not. */
@@ -194,6 +196,8 @@ export class LeaseRenewer {
         this.#dueAtMs = nowMs;
       }
     }
+    // A killed worker keeps its lock while it waits for a drive. Its lease has to expire, or no other node could take over.
+    if (this.isWorkerStuck && !this.isWanted && this.#permit !== undefined) this.#dueAtMs = nowMs + RETRY_MS;
     if (this.#sent !== undefined || this.isOver || nowMs < this.#dueAtMs) return undefined;
     const request = this.#dueRequest(nowMs);
     this.#exchangeMs = undefined;

@@ -1,8 +1,7 @@
 /** Collects the facts of a state from the agent, and names what the backup lacks. */
-import { join } from "node:path";
 import { compareText, nameList, orElse, setBounded, shellText } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import { home, isServiceName } from "../../../host/home/mod.ts";
+import { dataFolderNames, isServiceName } from "../../../host/home/mod.ts";
 import {
   BACKUP_KEY_SECRET,
   claimedHosts,
@@ -22,7 +21,6 @@ import { type Collector, hasPackage } from "./collector.ts";
 import { silentMembers } from "./silent_members.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
 import type { HomeFacts } from "./home_parts.ts";
-import { namesIfReadable } from "../../../host/sys/mod.ts";
 
 /** The built-in roles keep no files of the user's. The store has a part of its own. */
 const ROLES: readonly string[] = [STORE, "gateway", "dht"];
@@ -164,7 +162,7 @@ function otherMembers(cluster: Cluster, members: readonly Member[]): string[] {
 
 /** `cell rm` leaves a service's files for its next deploy, so a restore does too. */
 function removedServices({ cluster, hasData, hasCopy }: SurveyedNode, deployed: readonly string[]): SavedService[] {
-  return namesIfReadable(join(home(), "data")).sort()
+  return dataFolderNames().sort()
     .filter((name) => isServiceName(name) && !deployed.includes(name) && !ROLES.includes(name) && hasData(name))
     .map((name) => ({
       name,
