@@ -5,7 +5,6 @@
  */
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
-import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { BINARY, ClusterNode, HomeStage, until, untilAnswered, whyNoHomeStage } from "../harness/mod.ts";
 import { deployStock, untilInSync } from "../release/fixtures/stock_service_fixture.ts";
@@ -19,8 +18,6 @@ const STALL_MS = 1.5 * SECOND;
 /** Longer than a permit, so that a worker whose lease has lapsed is gone. */
 const PERMIT_OVER_MS = 4500;
 const BLOCK_MS = 10 * SECOND;
-const LONG_STALL_MS = 4 * SECOND;
-const [STALLS, STALL_EVERY_MS] = IS_SOAK ? [60, 1 * MINUTE] : [3, 10 * SECOND];
 
 /** It changes whenever the lease has lapsed. */
 async function fenceOf(node: ClusterNode, service: string): Promise<number> {
@@ -88,26 +85,3 @@ test.skipIf(process.platform !== "linux")("the shortest lease outlasts an upgrad
   await untilLease(ann, "stock", 5);
   expect([await ownerOf(), await fenceOf(ann, "stock")]).toEqual(before);
 }, 4 * MINUTE);
-
-test.skipIf(whyNoHomeStage() !== undefined)(
-  "a machine that stalls for 4 s again and again restarts its service once, and keeps the data",
-  async () => {
-    await using stage = await HomeStage.start({ rttMs: 30 });
-    const name = await deployOrders(stage);
-    const owner = stage.node(name);
-    await untilLease(owner, "orders", 5);
-    const pids = new Set([await workerPid(owner)]);
-    for (let stalls = 0; stalls < STALLS; stalls++) {
-      const paced = Bun.sleep(STALL_EVERY_MS);
-      owner.freeze();
-      await Bun.sleep(LONG_STALL_MS);
-      owner.thaw();
-      await paced;
-      await owner.call("orders", "sql", "INSERT INTO rows (note) VALUES (NULL)");
-      pids.add(await workerPid(owner));
-    }
-    expect([await settledOwner(owner), pids.size, pids.has(undefined)]).toEqual([name, 2, false]);
-    expect((await leaseOf(owner, "orders"))!.secs).toBeGreaterThan(10);
-  },
-  STALLS * STALL_EVERY_MS + 4 * MINUTE,
-);

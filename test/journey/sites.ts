@@ -133,7 +133,7 @@ volumes:
 }
 
 /** Adds a line below the heading of a table in a `cell.toml`. */
-export function addSetting(path: string, heading: string, line: string): void {
+function addSetting(path: string, heading: string, line: string): void {
   const text = readFileSync(path, "utf8");
   if (!text.includes(`${heading}\n`)) throw new Error(`${path} lacks ${heading}:\n${text}`);
   writeFileSync(path, text.replace(`${heading}\n`, `${heading}\n${line}\n`));

@@ -63,11 +63,11 @@ export class DataCluster {
     this.names.set(home, (await home.askInstance<NodeStatus>("nucleus", "status")).node);
   }
 
-  /** Resolves to the node that runs the service. `keys` are further lines of `[cell.data]`. */
-  async deploy(service: string, source: string, hasCopies = true, keys = ""): Promise<ClusterHome> {
+  /** Resolves to the node that runs the service. */
+  async deploy(service: string, source: string, hasCopies = true): Promise<ClusterHome> {
     const first = this.homes[0]!;
     const folder = dirname(first.write(service, source));
-    if (hasCopies) writeFileSync(join(folder, "cell.toml"), `[cell.data]\ncopies = 3\n${keys}`);
+    if (hasCopies) writeFileSync(join(folder, "cell.toml"), "[cell.data]\ncopies = 3\n");
     await first.cell("deploy", folder);
     return hasCopies ? await this.untilInSync(service) : first;
   }

@@ -1,4 +1,4 @@
-/** The time without service after the owner's death, with `failover_after = "5s"`. */
+/** The time without service after the owner's death, with default settings. */
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { processesOf } from "../../../test/harness/mod.ts";
 import {
@@ -18,10 +18,9 @@ import { deployPostgres } from "./deploy_postgres.ts";
 import { outageSecs, postgresOutageSecs } from "./outage.ts";
 import { patroniOutageSecs } from "./patroni.ts";
 
-const SHORT_LEASE = 'failover_after = "5s"\n';
 const ROUNDS = { warmUps: 0, rounds: 3 };
-const SQLITE_SECS_MAX = 7;
-const POSTGRES_SECS_MAX = 11;
+const SQLITE_SECS_MAX = 6;
+const POSTGRES_SECS_MAX = 7;
 
 /** Waits until any node may be lost, and lets the owner or another node lead the store. Returns the owner and another node. */
 async function arrange(cluster: DataCluster, service: string, isLeader: boolean): Promise<[ClusterHome, ClusterHome]> {
@@ -40,11 +39,11 @@ async function arrange(cluster: DataCluster, service: string, isLeader: boolean)
 
 const sqlite: Case = {
   name: "data-failover-sqlite",
-  summary: 'the wait for a write after the death of a SQLite service\'s owner, with failover_after = "5s"',
+  summary: "the wait for a write after the death of a SQLite service's owner",
   needsBinary: true,
   async measure(context) {
     const cluster = await DataCluster.start(context, 3);
-    await cluster.deploy("rows", rowsSource(NORMAL), true, SHORT_LEASE);
+    await cluster.deploy("rows", rowsSource(NORMAL));
     const lose = (isLeader: boolean) => async (): Promise<number> => {
       const [owner, other] = await arrange(cluster, "rows", isLeader);
       const write = (): Promise<string> => other.cell("call", "rows", "greet", "name=x");
@@ -70,7 +69,7 @@ const sqlite: Case = {
 async function cellOutageSecs(context: CaseContext): Promise<number> {
   const { resources, binary } = context;
   const cluster = await DataCluster.start(context, 3);
-  await deployPostgres(context, cluster, SHORT_LEASE);
+  await deployPostgres(context, cluster);
   const [owner, other] = await arrange(cluster, "pg", true);
   const port = freePort();
   resources.start([binary, "forward", "pg", String(port)], { env: { CELL_HOME: other.home } });
@@ -81,7 +80,7 @@ async function cellOutageSecs(context: CaseContext): Promise<number> {
 
 const postgres: Case = {
   name: "data-failover-postgres",
-  summary: 'the wait for a commit after the death of a loaded PostgreSQL, with failover_after = "5s", beside Patroni',
+  summary: "the wait for a commit after the death of a loaded PostgreSQL, beside Patroni",
   needsBinary: true,
   async measure(context) {
     if (["pg_ctlcluster", "python3", "micromamba"].some((tool) => skipsWithout(context, tool))) return [];
