@@ -125,7 +125,9 @@ export class Replica {
         // The lease's renewal reports an unreachable store.
         const problem = code === "UNAVAILABLE" || code === "ABORTED" ? undefined : message;
         this.#core.onFailure(problem);
-        if (problem !== undefined && problem !== failure) this.ports.log(`error: its copy: ${failure = problem}`);
+        if (problem !== undefined && problem !== failure && !this.#isClosed) {
+          this.ports.log(`error: its copy: ${failure = problem}`);
+        }
       }
       this.#publish();
       await this.ports.clock.wait(REST_MS[this.#core.status.placement], this.#woken, seen);
