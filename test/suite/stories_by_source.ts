@@ -100,6 +100,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   ],
   "lib/codegen": ["test/project/clients", "test/project/embedded", "test/release/newest/generated_clients"],
   "lib/data": ["test/data"],
+  "lib/data/replication": ["test/model"],
   "lib/deploy": DEPLOY_STORIES,
   "lib/deploy/images": ["test/images"],
   "lib/dht": ["test/dht"],
