@@ -16,6 +16,7 @@ const MARK = { offset: FIELDS_BYTES + CHECKSUM_BYTES, bytes: 12, version: 1 } as
  * lease, because an agent of an earlier version would renew it and count on `LEASE_MS`. That agent ends the worker at once, and takes a new lease.
  */
 const SHORT_LEASE = { offset: MARK.offset + MARK.bytes, bytes: 24, version: 1 } as const;
+const FILE_BYTES = SHORT_LEASE.offset + SHORT_LEASE.bytes;
 
 /** The `Permit.lease` of an exempt worker whose node has no lease. No real lease has this id. */
 export const NO_LEASE = 0;
@@ -162,7 +163,7 @@ export class PermitFile {
   }
 
   #readStored(): Permit | undefined {
-    const bytes = new Uint8Array(SHORT_LEASE.offset + SHORT_LEASE.bytes);
+    const bytes = new Uint8Array(FILE_BYTES);
     readSync(this.fd, bytes, 0, bytes.length, 0);
     const reader = checkedReader(bytes.subarray(0, MARK.offset));
     if (reader === undefined) return undefined;
@@ -186,13 +187,15 @@ export class PermitFile {
   writeRenewal({ lease, leaseMs = LEASE_MS, fence, untilMs }: Permit): void {
     if (this.isRemoved) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
     const isShort = leaseMs !== LEASE_MS;
-    if (isShort || lease === NO_LEASE) {
-      const short = new ByteWriter().uint32(SHORT_LEASE.version).uint53(lease).uint53(leaseMs).finish();
-      const bytes = isShort ? withChecksum(short) : new Uint8Array(SHORT_LEASE.bytes);
-      writeSync(this.fd, bytes, 0, bytes.length, SHORT_LEASE.offset);
-    }
+    // One write has all parts. A worker that saw a new lease beside the file's long past deadline would kill itself.
+    const bytes = new Uint8Array(FILE_BYTES);
+    readSync(this.fd, bytes, MARK.offset, MARK.bytes, MARK.offset);
     const fields = new ByteWriter().uint53(isShort ? NO_LEASE : lease).uint53(fence).uint53(Math.floor(untilMs));
-    const bytes = withChecksum(fields.finish());
+    bytes.set(withChecksum(fields.finish()));
+    if (isShort) {
+      const short = new ByteWriter().uint32(SHORT_LEASE.version).uint53(lease).uint53(leaseMs);
+      bytes.set(withChecksum(short.finish()), SHORT_LEASE.offset);
+    }
     writeSync(this.fd, bytes, 0, bytes.length, 0);
   }
 
