@@ -78,6 +78,18 @@ test("a shorter lease is asked for only when it covers the deadline that the wor
   expect(renewer.fenceAt(atMs)).toBe(7);
 });
 
+test("the first renewal after an exemption keeps its length, on which a command may still count", () => {
+  const { renewer, written } = withWorker(LONG);
+  renewer.exempt({ fence: 7, isAlone: false }, 0);
+  renewer.next(0);
+  renewer.onReply(renewed(3, LEASE_MS), 0);
+  renewer.exempt(undefined, 7000);
+  renewer.askedMs = 5000;
+  renewer.next(7000);
+  renewer.onReply(renewed(3, LEASE_MS), 7000);
+  expect(written.at(-1)).toEqual({ ...LONG, untilMs: 7000 + PERMIT_MS });
+});
+
 test("a worker that would not adapt to a shorter lease keeps its length", () => {
   const { renewer, written } = withWorker(LONG, false);
   renewer.askedMs = 5000;

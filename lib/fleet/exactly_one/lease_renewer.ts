@@ -277,8 +277,10 @@ export class LeaseRenewer {
   /** Extends the permit after a claim or a renewal that was sent at `atMs`. */
   #extend(key: OwnerKey, granted: GrantedLease, atMs: number, nowMs: number): void {
     const before = this.#permit?.lease === key.lease ? this.#permit : undefined;
-    // The worker of an earlier agent may rely on more time than its file shows, until one renewal of the same length.
-    const mayShorten = before === undefined || (this.#leasedUntilMs > 0 && this.slot.mayShorten());
+    // After an agent's restart or an exemption, a process may rely on more time than the permit shows. One renewal of
+    // the same length covers that time.
+    const isDeadlineKnown = this.#leasedUntilMs > 0 && !this.owesRenewal;
+    const mayShorten = before === undefined || (isDeadlineKnown && this.slot.mayShorten());
     const wantedMs = Math.max(this.askedMs ?? this.#leaseMs, mayShorten ? 0 : this.#leaseMs);
     const leaseMs = Math.min(granted.leaseMs, wantedMs);
     // A blocked worker would not see an earlier deadline, so a permit shortens only by not being extended.
