@@ -1,6 +1,7 @@
 import { CellError, holdsWithin, leaseTiming, MS, SECOND } from "../base/mod.ts";
 import { ENDLESS_MS, type Permit, PermitFile } from "../host/home/mod.ts";
 import { bootMs, dieAt, killTimerId } from "../host/sys/mod.ts";
+import type { TimerJob } from "./lease_timer_thread.ts";
 
 /** How often the worker tries the permit's lock while it waits for the previous worker to exit. */
 const WAIT_MS = 20 * MS;
@@ -56,7 +57,8 @@ export async function enforceLease(
     setTimeout(poll, timing.pollMs).unref();
     if (mayBlock && !hasThread && leaseMs !== undefined && untilMs !== ENDLESS_MS) {
       hasThread = true;
-      startTimerThread(service, fence).catch((error: Error) => note(`starting its lease's thread: ${error.message}`));
+      startTimerThread({ service, fence, untilMs, timerId: killTimerId() })
+        .catch((error: Error) => note(`starting its lease's thread: ${error.message}`));
     }
     if (left <= timing.killBeforeMs) {
       note("its lease is over: the process is killed");
@@ -76,10 +78,10 @@ export async function enforceLease(
 }
 
 /** A short permit would end during code that blocks for a few seconds, so a thread then keeps the timer current. */
-async function startTimerThread(service: string, fence: number): Promise<void> {
+async function startTimerThread(job: TimerJob): Promise<void> {
   const { url } = await import("./lease_timer_thread.ts");
   const thread = new Worker(url, { ref: false, smol: true } as WorkerOptions);
-  thread.postMessage({ service, fence, timerId: killTimerId() });
+  thread.postMessage(job);
 }
 
 /** Returns the time by which this worker must be dead. `knownMs` is the result for the previous read of the permit. */

@@ -13,18 +13,23 @@ const POLL_MS = 0.5 * SECOND;
 /** This module's URL, valid in the compiled binary too. */
 export const url: string = import.meta.url;
 
-interface TimerJob {
+/** What the main thread tells this one. */
+export interface TimerJob {
   readonly service: string;
   readonly fence: number;
   readonly timerId: bigint;
+  /** The deadline that the timer has when the thread starts. */
+  readonly untilMs: number;
 }
 
-function keepTimer({ service, fence, timerId }: TimerJob): void {
+function keepTimer({ service, fence, timerId, untilMs }: TimerJob): void {
   const file = PermitFile.open(service);
   setInterval(() => {
     const permit = file?.read();
     // Only the main thread stops the timer, or ends the worker early together with its children.
-    if (permit?.fence === fence && permit.untilMs > 0 && permit.untilMs !== ENDLESS_MS) dieAt(permit.untilMs, timerId);
+    if (permit?.fence !== fence || permit.untilMs === ENDLESS_MS) return;
+    // The last renewal of an agent that has crashed may be known to only one thread, so this one never sets the timer back.
+    if (permit.untilMs > untilMs) dieAt(untilMs = permit.untilMs, timerId);
   }, POLL_MS);
 }
 
