@@ -32,8 +32,9 @@ export function startSuccessor(command: readonly string[]): Successor {
  * closing them could hang. Throws, and changes nothing, if the shell has ended.
  */
 export function giveWayTo(successor: Successor, mountPoints: readonly string[]): never {
+  using cleanup = new DisposableStack();
   // Unlike a closed descriptor, this one cannot get another file that a running thread would then write to.
-  const nothing = openSync("/dev/null", "r");
+  const nothing = cleanup.adopt(openSync("/dev/null", "r"), closeSync);
   writeSync(successor.fd, "\n");
   succeeds(() => notifySystemd(`MAINPID=${successor.pid}`));
   const open = namesIfReadable("/proc/self/fd").map(Number).filter((fd) => fd > LAST_STANDARD_FD)
