@@ -24,7 +24,7 @@
  *
  * **Copies** (`core/copy_placement.ts`). A service with `[cell.data]` runs on a node whose status reports that its copy
  * may take over. A suspect owner counts as failed as soon as its lease has expired (`core/suspect_owner_watch.ts`).
- * With `failover_after`, an owner is also suspect once a copy has not heard it for a lease (`core/silent_owner_watch.ts`).
+ * With a short lease, an owner is also suspect once a copy has not heard it for a lease (`core/silent_owner_watch.ts`).
  *
  * **Secrets** (`core/secret_changes.ts`). Each change of a secret has its own record. A release that lacks a change is
  * republished with it, so secrets merge independently of code.

@@ -7,7 +7,8 @@
  *   store and hears nothing: the next leader then commits its entry. An answer needs the other direction.
  * - Time is left out. The model keeps only what the clocks guarantee: a permit ends before its lease.
  * - The data is one bit for each copy: whether it has all answered writes.
- * Reserved data, manual takeovers and disk images are left to the simulations in lib/agent/ownership.
+ * Reserved data, manual takeovers, disk images, a worker that survives its agent and a lease that changes its length are
+ * left to the simulations. So is the use of a withdrawal: it takes two faults, so the model shows only that it is safe.
  *
  * MIN_COPIES is the policy's. A run has at most FAULTS faults, CLAIMS takeovers and ATTEMPTS changes of the set. With
  * ONE_FAULT, only that fault causes timeouts, and it lasts. Otherwise links and nodes come back, and every timeout may

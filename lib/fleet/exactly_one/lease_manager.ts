@@ -132,9 +132,7 @@ export class LeaseManager {
     this.close();
   }
 
-  /**
-   * Renews this node's leases at once. Resolves when each lease is renewed or lost, or after `timeoutMs`.
-   */
+  /** Renews this node's leases at once. Resolves when each lease is renewed or lost, or after `timeoutMs`. */
   async renewAll(timeoutMs: number): Promise<void> {
     for (const [service, entry] of this.#entries) {
       entry.renewer.renewEarly(bootMs());

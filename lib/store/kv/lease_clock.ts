@@ -32,7 +32,7 @@ interface Deadline extends Keyed {
  * been elected when the keep-alive arrived, so the next leader restarts the TTL at a later time. Without the rule, a
  * partitioned leader would grant time that the new leader does not know of.
  *
- * The short lease of a service with `failover_after` is timed from `Raft.unledSinceMs` instead. By the same rule no
+ * An agent's lease that is shorter than `LEASE_MS` is timed from `Raft.unledSinceMs` instead. By the same rule no
  * answered keep-alive arrived later, and the election does not add its whole length to the service's failover.
  */
 export class LeaseClock {
