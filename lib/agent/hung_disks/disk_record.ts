@@ -11,6 +11,8 @@ export interface DiskRecord {
   readonly folders: readonly (readonly [folder: string, mountPoint: string])[];
   /** For how long the disks that do not answer have been silent, by mount point. */
   readonly silentMs: Readonly<Record<string, number>>;
+  /** Until when the disks that have stalled count as slow, in milliseconds since 1970, by mount point. */
+  readonly slowUntilMs: Readonly<Record<string, number>>;
 }
 
 /** Returns an empty record if there is none. */
@@ -19,7 +21,7 @@ export function readDiskRecord(): DiskRecord {
     recordFile(),
     (json: DiskRecord & { format: unknown }) => json.format === FORMAT ? json : undefined,
   ) ??
-    { folders: [], silentMs: {} };
+    { folders: [], silentMs: {}, slowUntilMs: {} };
 }
 
 /** Returns whether the record was written. An agent also runs on a full or read-only disk. */

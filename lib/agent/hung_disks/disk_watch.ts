@@ -60,14 +60,18 @@ function watchDataFolders(): void {
 }
 
 class DiskWatch {
-  readonly #slow = new Set<string>();
+  readonly #slowUntilMs = new Map<string, number>();
   readonly #stalledMs = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   #watchdog: Promise<{ thread: Worker; successor: Successor }> | undefined;
 
   constructor(private readonly options: DiskWatchOptions) {}
 
   async begin(): Promise<void> {
-    const { folders, silentMs } = readDiskRecord();
+    const { folders, silentMs, slowUntilMs } = readDiskRecord();
+    // Two sleeping drives would otherwise replace the agent in turn.
+    for (const [mountPoint, untilMs] of Object.entries(slowUntilMs)) {
+      this.#countAsSlow(mountPoint, untilMs - Date.now());
+    }
     for (const [folder, mountPoint] of folders) watchedFolders.set(folder, mountPoint);
     for (const [mountPoint, ms] of Object.entries(silentMs)) void this.#avoid(mountPoint, ms);
     await this.#publish();
@@ -102,14 +106,15 @@ class DiskWatch {
     if (!await doubt) {
       this.options.log(`error: ${mountPoint} hangs, so this node does not use it`);
       await Promise.all([this.#publish(), answered]);
-    } else if (silentMs < HUNG_MS) this.#countAsSlow(mountPoint);
+    } else if (silentMs < HUNG_MS) this.#countAsSlow(mountPoint, SLOW_MS);
     this.options.log(`${mountPoint} answers again`);
     await this.#publish();
   }
 
-  #countAsSlow(mountPoint: string): void {
-    this.#slow.add(mountPoint);
-    setTimeout(() => (this.#slow.delete(mountPoint), this.#publish()), SLOW_MS).unref();
+  #countAsSlow(mountPoint: string, forMs: number): void {
+    if (forMs <= 0 || forMs > SLOW_MS) return;
+    this.#slowUntilMs.set(mountPoint, Date.now() + forMs);
+    setTimeout(() => (this.#slowUntilMs.delete(mountPoint), this.#publish()), forMs).unref();
   }
 
   /** Tells the watchdog and the next agent about the disks. */
@@ -118,11 +123,15 @@ class DiskWatch {
     try {
       const { thread, successor } = await (this.#watchdog ??= this.#startWatchdog());
       const silent = hungDisks().values().map(({ mountPoint, doubt }) => [mountPoint, doubt ? 0 : HUNG_MS]);
-      const record: DiskRecord = { folders: [...watchedFolders], silentMs: Object.fromEntries(silent) };
+      const record: DiskRecord = {
+        folders: [...watchedFolders],
+        silentMs: Object.fromEntries(silent),
+        slowUntilMs: Object.fromEntries(this.#slowUntilMs),
+      };
       writeDiskRecord(record);
       // A container ends with an agent that runs in its foreground, which a mere stall is not worth.
       const isWaitedFor = !this.options.isDetached && !process.env["NOTIFY_SOCKET"];
-      const slow = [...isWaitedFor ? watchedFolders.values() : this.#slow];
+      const slow = [...isWaitedFor ? watchedFolders.values() : this.#slowUntilMs.keys()];
       const job: WatchdogJob = { ...record, slow, successor, stalledMs: this.#stalledMs };
       thread.postMessage(job);
       await once(thread, "message");

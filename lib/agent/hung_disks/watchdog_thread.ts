@@ -1,5 +1,6 @@
 /** The thread that replaces the agent. Import it with `import()`, so that the compiled binary has it as a module of its own. */
-import { MS, SECOND, succeeds } from "../../base/mod.ts";
+import { readFileSync } from "node:fs";
+import { MS, orElse, SECOND, succeeds } from "../../base/mod.ts";
 import { type DiskRecord, writeDiskRecord } from "./disk_record.ts";
 import { probeScript } from "./probe.ts";
 import { giveWayTo, type Successor } from "./successor.ts";
@@ -55,7 +56,13 @@ class Prober {
 
 const probers = new Map<string, Prober>();
 
-function tick({ folders, silentMs: known, slow, successor, stalledMs: counter }: WatchdogJob): void {
+/** Whether the main thread computes, or waits for a processor. No disk is the cause of such a stall. */
+function isMainThreadBusy(): boolean {
+  return orElse(() => /\) R [^)]*$/.test(readFileSync("/proc/self/stat", "utf8")), false);
+}
+
+function tick({ folders, silentMs: known, slowUntilMs, slow, successor, stalledMs: counter }: WatchdogJob): void {
+  if (Atomics.load(counter, 0) >= STALL_MS && isMainThreadBusy()) Atomics.store(counter, 0, 0);
   const stalledMs = Atomics.add(counter, 0, BEAT_MS);
   const silentMs = { ...known };
   const disks: DiskFacts[] = [];
@@ -72,7 +79,7 @@ function tick({ folders, silentMs: known, slow, successor, stalledMs: counter }:
     silentMs[mountPoint] = prober.silentMs;
   }
   // A successor without the record would freeze in the same way.
-  if (disks.some((disk) => mustReplace(disk, stalledMs)) && writeDiskRecord({ folders, silentMs })) {
+  if (disks.some((disk) => mustReplace(disk, stalledMs)) && writeDiskRecord({ folders, silentMs, slowUntilMs })) {
     giveWayTo(successor, Object.keys(silentMs));
   }
 }
