@@ -28,7 +28,7 @@ import { SPANS_MAX } from "../replication/sent_log.ts";
 import { FolderCopy } from "./folder_copy.ts";
 import type { Takeover } from "./forks.ts";
 import { FormerOwner } from "./former_owner.ts";
-import { isFork, setAsideExcluded } from "./set_aside.ts";
+import { isFork, isTail, setAsideExcluded } from "./set_aside.ts";
 
 const FOLLOWER: CopyState = {
   id: "one",
@@ -340,17 +340,28 @@ test("a former owner keeps its whole history, and no tail, if its successor has 
   const copy = await following();
   await commit(copy, [...file("a", "answered"), ...file("b", "unchanged")]);
   await copy.save({ ...FOLLOWER, role: "owner" });
-  table = await copy.follow({ ...FOLLOWER, id: "two", epoch: 2 }, "of an image", true);
+  table = await copy.follow({ ...FOLLOWER, id: "two", epoch: 2 }, "of an image", "proven");
   await commit(copy, file("a", "older"));
   expect(copy.setAside.map((path) => [isFork(path), read(path, "a"), read(path, "b")]))
     .toEqual([[true, "answered", "unchanged"]]);
+});
+
+test("a follower that may have lost writes keeps the overwritten files beyond later failovers", async () => {
+  const copy = await following();
+  await commit(copy, file("a", "answered"));
+  table = await copy.follow({ ...FOLLOWER, epoch: 2 }, "of an image", "possible");
+  await commit(copy, file("a", "older"));
+  await copy.save({ ...FOLLOWER, epoch: 3, role: "owner" });
+  table = await copy.follow({ ...FOLLOWER, id: "two", epoch: 4 }, "of a successor");
+  await commit(copy, file("a", "newest"));
+  expect(copy.setAside.map((path) => [isTail(path), read(path, "a")])).toEqual([[false, "answered"], [true, "older"]]);
 });
 
 test.each([1, 1001])("a former owner that fails to follow history %d keeps its own only once", async (history) => {
   const copy = await following();
   await commit(copy, file("a", "answered"));
   await copy.save({ ...FOLLOWER, role: "owner" });
-  const follow = (): Promise<FileTable> => copy.follow({ ...FOLLOWER, id: "two", history, epoch: 1001 }, "", true);
+  const follow = (): Promise<FileTable> => copy.follow({ ...FOLLOWER, id: "two", history, epoch: 1001 }, "", "proven");
   {
     using _sync = spyOn(FormerOwner.prototype, "makeDurable").mockRejectedValue(new Error("no sync"));
     await expect(follow()).rejects.toThrow("no sync");

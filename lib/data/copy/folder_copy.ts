@@ -8,6 +8,7 @@ import {
   type CopyDisk,
   type CopyState,
   counterOfOwner,
+  type LostWrites,
   type Position,
   reservationOf,
 } from "../replication/mod.ts";
@@ -119,7 +120,7 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
-  follow(state: CopyState, setAsideUnless: string | undefined, hasLostWrites = false): Promise<FileTable> {
+  follow(state: CopyState, setAsideUnless: string | undefined, lostWrites: LostWrites = "none"): Promise<FileTable> {
     return this.#exclusively(async () => {
       const before = this.isIntact() ? this.#stored : undefined;
       const follower = await this.#load();
@@ -135,9 +136,9 @@ export class FolderCopy implements CopyDisk {
         await this.#isBehindTakeover(state.history);
       const differs = !isKept && !isBehind && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
         setAsideUnless !== (isSameHistory ? this.replicatedChecksum(table) : table.checksum);
-      const isLost = differs && isSameHistory && hasLostWrites;
+      const isLost = differs && isSameHistory && lostWrites === "proven";
       if (isLost) await this.#keepLostWrites(table);
-      const kind = isSameHistory ? "tail" : "diverged";
+      const kind = isSameHistory && lostWrites === "none" ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
         (differs && !isLost ? newSetAsideName(this.options.metaFolder, kind) : undefined);
       if (scanned === undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });

@@ -8,6 +8,7 @@ import {
   type CopyState,
   firstRecord,
   firstUnusedEpoch,
+  isFailover,
   isIrreplaceable,
   isReserved,
   NO_STORE,
@@ -18,6 +19,7 @@ import {
   withFailover,
 } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
+import { positionOf } from "./progress.ts";
 import { reservationOf } from "./reservation.ts";
 
 const SKIPPED_EPOCHS = 1000;
@@ -37,7 +39,7 @@ export interface Claim {
 export async function beginEpoch(ports: ReplicaPorts, basis: ClaimBasis): Promise<Claim> {
   switch (basis.kind) {
     case "record":
-      return await claim(ports, basis.stored);
+      return await claim(ports, basis.stored, basis.isConfirmed);
     case "reservation":
       return { record: onThisNode(ports, resumed(basis.reservation.record)), revision: 0 };
     case "takeover": {
@@ -49,7 +51,7 @@ export async function beginEpoch(ports: ReplicaPorts, basis: ClaimBasis): Promis
 }
 
 /** Claims ownership by raising the epoch, or by making this node's files the initial data. `whyNoOwner` must allow it. */
-async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<Claim> {
+async function claim(ports: ReplicaPorts, stored: StoredRecord, isConfirmed: boolean): Promise<Claim> {
   const { disk, nodeId } = ports;
   if (stored.record !== undefined && stored.record.phase !== "detached") {
     const { id, epoch } = disk.state!;
@@ -58,8 +60,8 @@ async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<Claim> 
     const record = isBehind ? { ...stored.record, epoch, reservedEpoch: epoch } : stored.record;
     const unusedEpoch = firstUnusedEpoch(record, disk.state);
     const next = takenOver(record, id);
-    const from = record.phase === "owned" ? await disk.position() : undefined;
-    const noted = from === undefined ? next : withFailover(next, from);
+    const from = isFailover(record, disk.state!) ? positionOf(disk.state!, await disk.position()) : undefined;
+    const noted = from === undefined ? next : withFailover(next, from, isConfirmed);
     return { ...await swap(ports, stored, onThisNode(ports, noted)), unusedEpoch };
   }
   const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();

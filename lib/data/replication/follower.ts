@@ -4,12 +4,14 @@ import type { FileTable } from "../changes/mod.ts";
 import { HEARTBEAT_MS_MAX, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import type { HistoryPoint } from "./owner_record.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts, SessionHeader } from "./ports.ts";
-import { hasSuccessorGoneBack } from "./progress.ts";
+import { lostWritesOf } from "./progress.ts";
 
 const FIRST_MESSAGE: MessageOrder = { number: 0, base: "" };
 
 /** The follower's side of replication: it accepts sessions and batches from the owner. */
 export class Follower implements CopyPeer {
+  /** Whether an owner has brought the copy up to date since this agent started. */
+  hasCaughtUp = false;
   /** Whether the owner has said in this session that the copy is in sync. */
   #isInSync = false;
   #header: SessionHeader | undefined;
@@ -74,17 +76,18 @@ export class Follower implements CopyPeer {
       this.onOwner();
       if (this.#isPaused || this.ports.isRunning()) throw new CellError("UNAVAILABLE", "the service still runs there");
       const before = disk.isIntact() ? disk.state : undefined;
-      const mayDiverge = before?.role !== "follower" || before.history !== history;
       // A copy that may lack confirmed writes gets a new id, so that it no longer counts as in sync.
       const id = before?.role === "follower" || before?.role === "released" ? before.id : randomId();
       this.#isNew = false;
       this.#header = undefined;
       this.#isInSync = false;
       this.#heardAtMs = clock.steadyMs();
+      const lostWrites = before === undefined ? "none" : lostWritesOf(before, await disk.position(), header);
+      const mayDiverge = before?.role !== "follower" || before.history !== history || lostWrites !== "none";
       const table = await disk.follow(
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
         mayDiverge ? startChecksum : undefined,
-        before !== undefined && hasSuccessorGoneBack(before, header),
+        lostWrites,
       );
       this.#header = header;
       this.#heardAtMs = clock.steadyMs();
@@ -172,7 +175,10 @@ export class Follower implements CopyPeer {
       this.#header = undefined;
       throw error;
     }
-    if (checksum !== "") this.#keptChecksum = undefined;
+    if (checksum !== "") {
+      this.#keptChecksum = undefined;
+      this.hasCaughtUp = true;
+    }
     if (isInSync === this.#isInSync) return;
     this.#isInSync = isInSync;
     this.onStatus();

@@ -4,6 +4,7 @@ import type { Follower } from "./follower.ts";
 import type { Owner } from "./owner.ts";
 import type { StoredRecord } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
+import { lostWritesOf } from "./progress.ts";
 import { isUnrecorded } from "./recorded_spans.ts";
 
 /** Closes an owner whose program has ended, and syncs its files. Returns whether the copies have the last writes. */
@@ -44,7 +45,8 @@ export async function discardIfSurplus(ports: ReplicaPorts, follower: Follower, 
   using _paused = await follower.pause();
   // A copy that cannot be read, as on a full disk, is given up all the same.
   const position = await disk.position().catch(() => undefined);
-  const hasLostWrites = position !== undefined && isUnrecorded(record, position);
+  const hasLostWrites = position !== undefined &&
+    (isUnrecorded(record, position) || lostWritesOf(disk.state!, position, record) !== "none");
   // Discard the copy only if its record in the store is unchanged, because an owner may have begun to replicate to
   // this node since the store was read.
   if ((await store.read()).revision === stored.revision) {

@@ -39,6 +39,9 @@
  * its history aside before it follows. Without a reservation, a crashed owner recovers from a follower anyway, and
  * `firstUnusedEpoch` reveals an image of a stopped one. An image of a follower looks like a copy that has missed only
  * unconfirmed batches, so the record says how far each copy has come (`progress.ts`). A copy behind that does not own.
+ * A younger image needs a boot, so a copy that has had no owner since its agent started asks the other followers first,
+ * and gives way to one that is ahead (`standing.ts`). If none answers, the record notes the failover as *unconfirmed*, and
+ * each copy that may be ahead of it keeps the files that it overwrites, and reports them.
  * An owner that is restored with its memory skips these checks, so it also compares checksums (`recent_batches.ts`).
  * The record has an extract of the logs for followers that return late (`recorded_spans.ts`), and a former owner keeps the
  * followers' progress for the case that the store goes back with one of them.
@@ -63,5 +66,6 @@ export {
 } from "./owner_record.ts";
 export type { Owner } from "./owner.ts";
 export type * from "./ports.ts";
+export type { LostWrites } from "./progress.ts";
 export { Replica } from "./replica.ts";
 export { reservationOf } from "./reservation.ts";

@@ -7,6 +7,8 @@ export const NO_STORE = "";
 export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
 /** The record keeps this many failovers. They share one disk block with the spans of `recorded_spans.ts`. */
 const FAILOVERS_MAX = 3;
+/** Begins `Failover.copy` if the failover is unconfirmed. A further field would change the method that old nodes call. */
+const UNCONFIRMED_MARK = "?";
 
 /**
  * Identifies a copy by a random id and its node. A restored or damaged copy gets a new id, and so leaves the in-sync
@@ -51,7 +53,7 @@ export interface OwnerRecord {
   readonly reservedEpoch?: number | undefined;
   /** How far the copies have come at least, by their ids (`progress.ts`). An owner's counter is its `CopyState.ticket`. */
   readonly progress?: Readonly<Record<string, Progress>> | undefined;
-  /** The last failovers, oldest first. A former owner compares them with its `CopyState.progress`. */
+  /** The last failovers, oldest first. They show a returning copy whether it has lost writes (`lostWritesOf`). */
   readonly failovers?: readonly Failover[] | undefined;
   /** The positions that the owners may have sent in some epochs, oldest first (`recorded_spans.ts`). */
   readonly sent?: readonly Span[] | undefined;
@@ -96,7 +98,7 @@ export interface Span {
 
 /** A follower's takeover from an owner that had not released the data. */
 export interface Failover {
-  /** The id of the follower's copy. */
+  /** Read it with `successorOf` and `isUnconfirmed`. */
   readonly copy: string;
   /** The epoch that it has begun. */
   readonly epoch: number;
@@ -245,10 +247,29 @@ export function takenOver(record: OwnerRecord, id: string): OwnerRecord {
   return { ...record, epoch: record.epoch + 1, owner: id, inSync, isComplete: false, phase: "owned" };
 }
 
-/** Notes in a new owner's record that its copy was a follower at the position `from`. */
-export function withFailover(record: OwnerRecord, from: Progress): OwnerRecord {
-  const failover = { copy: record.owner, epoch: record.epoch, from: { epoch: from.epoch, counter: from.counter } };
-  return { ...record, failovers: [...record.failovers ?? [], failover].slice(-FAILOVERS_MAX) };
+/** Whether a copy would take over from an owner that has not released the data. */
+export function isFailover({ phase, owner }: OwnerRecord, { id, role }: CopyState): boolean {
+  return phase === "owned" && (role === "follower" || owner !== id);
+}
+
+/** Notes in a new owner's record that its copy has taken over at the position `from`. See `Standing` for `isConfirmed`. */
+export function withFailover(record: OwnerRecord, from: Progress, isConfirmed: boolean): OwnerRecord {
+  const { owner, epoch, failovers = [] } = record;
+  const copy = isConfirmed ? owner : UNCONFIRMED_MARK + owner;
+  // Ordinary failovers must not evict an unconfirmed one, for which an absent copy has to keep its files.
+  const evicted = Math.max(0, failovers.findIndex((failover) => !isUnconfirmed(failover)));
+  const kept = failovers.length < FAILOVERS_MAX ? failovers : failovers.toSpliced(evicted, 1);
+  return { ...record, failovers: [...kept, { copy, epoch, from: { epoch: from.epoch, counter: from.counter } }] };
+}
+
+/** Whether the copy that took over may have come from an older image of its disk. */
+export function isUnconfirmed({ copy }: Failover): boolean {
+  return copy.startsWith(UNCONFIRMED_MARK);
+}
+
+/** Returns the id of the copy that took over. */
+export function successorOf({ copy }: Failover): string {
+  return copy.replace(UNCONFIRMED_MARK, "");
 }
 
 /** Returns the record with which the owner of reserved data begins its next epoch. */

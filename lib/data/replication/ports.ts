@@ -4,6 +4,7 @@ import type { PolicyKeys } from "../../package/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { CopyState, HistoryPoint, OwnerRecord, Position, Span, StoredRecord } from "./owner_record.ts";
+import type { LostWrites } from "./progress.ts";
 
 /** The clocks and the timer that a replica uses. */
 export interface Clock {
@@ -100,10 +101,10 @@ export interface CopyDisk {
   save(state: CopyState): Promise<void>;
   /**
    * Makes the copy a follower, and drops any unfinished batch. Unless the copy has the checksum `setAsideUnless`, the
-   * files that the next batch changes are set aside first, or all files if `hasLostWrites`, which means that the owner lacks
-   * answered ones. A damaged copy gets a new id.
+   * files that the next batch changes are set aside first. They stay until a user removes them if `lostWrites` is
+   * "possible", and so do all files if it is "proven". A damaged copy gets a new id.
    */
-  follow(state: CopyState, setAsideUnless: string | undefined, hasLostWrites?: boolean): Promise<FileTable>;
+  follow(state: CopyState, setAsideUnless: string | undefined, lostWrites?: LostWrites): Promise<FileTable>;
   /** Stores part of a batch of file changes from the owner. Only the batch's last part has a `position`. */
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
   /**

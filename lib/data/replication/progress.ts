@@ -1,14 +1,22 @@
 /**
  * The store's note of how far each in-sync copy has come. Every entry was on that copy's disk before the store got it, so
- * a copy that is behind its own entry has gone back. Copies are never compared with each other, because batches in flight
- * make them differ after any crash.
+ * a copy that is behind its own entry has gone back. Being behind another copy proves nothing, because batches in flight
+ * make copies differ after any crash.
  */
 import { SECOND } from "../../base/mod.ts";
 import type { CopyLink } from "./copy_link.ts";
-import type { CopyState, OwnerRecord, Progress } from "./owner_record.ts";
-import type { CopyDisk, SessionHeader } from "./ports.ts";
+import {
+  type CopyState,
+  type Failover,
+  isUnconfirmed,
+  type OwnerRecord,
+  type Position,
+  type Progress,
+  successorOf,
+} from "./owner_record.ts";
+import type { CopyDisk } from "./ports.ts";
 
-/** A busy owner writes to the store this often. An image that is younger at the owner's crash may go unnoticed. */
+/** A busy owner writes to the store this often. A younger image is left to `standing.ts`. */
 export const PROGRESS_MS: number = 10 * SECOND;
 
 /** Returns the record's `progress` with the batches that the followers have stored since. */
@@ -34,14 +42,35 @@ export async function isBehindRecord(disk: CopyDisk, record: OwnerRecord | undef
   return own === undefined || isBefore(own, entry);
 }
 
-/** Whether a follower has taken over after a former owner, with less than that owner had seen on the follower's disk. */
-export function hasSuccessorGoneBack(former: CopyState, { history, failovers = [] }: SessionHeader): boolean {
-  return history === former.history && failovers.some(({ copy, epoch, from }) => {
-    const entry = former.progress?.[copy];
-    return epoch > former.epoch && entry !== undefined && isBefore(from, entry);
-  });
+/**
+ * Whether a copy has answered writes that a failover has left out. "proven": the successor began with less than this
+ * former owner had seen on its disk. "possible": nothing confirmed the successor's files, and this copy is not behind them.
+ */
+export type LostWrites = "none" | "possible" | "proven";
+
+/** Judges a copy that is about to follow, or to be removed. `position` is that of `CopyDisk.position`. */
+export function lostWritesOf(
+  state: CopyState,
+  position: Position | undefined,
+  { history, failovers = [] }: Pick<OwnerRecord, "history" | "failovers">,
+): LostWrites {
+  const own = positionOf(state, position);
+  if (own === undefined || history !== state.history) return "none";
+  const later = failovers.filter(({ epoch }) => epoch > own.epoch);
+  const hasGoneBack = (failover: Failover): boolean => {
+    const seen = state.progress?.[successorOf(failover)];
+    return seen !== undefined && isBefore(failover.from, seen);
+  };
+  if (later.some(hasGoneBack)) return "proven";
+  return later.some((failover) => isUnconfirmed(failover) && !isBefore(own, failover.from)) ? "possible" : "none";
 }
 
-function isBefore(one: Progress, other: Progress): boolean {
+/** Returns a follower's `position`, or one after all batches of a former owner's epoch. */
+export function positionOf({ role, epoch }: CopyState, position: Position | undefined): Position | undefined {
+  return role === "follower" ? position : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: "" };
+}
+
+/** Orders two positions of one history. */
+export function isBefore(one: Progress, other: Progress): boolean {
   return (one.epoch - other.epoch || one.counter - other.counter) < 0;
 }

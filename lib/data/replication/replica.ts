@@ -5,16 +5,17 @@ import { beginEpoch, force, ownerState, recordDetachment, recordTakeover } from 
 import { CopyCheck } from "./copy_check.ts";
 import { hintOf } from "./copy_hint.ts";
 import { SYNC_MS_MAX } from "./copy_link.ts";
-import { type ClaimBasis, type Effect, type Facts, type Placement, ReplicaCore } from "./core/mod.ts";
+import { type ClaimBasis, type Effect, type Facts, type Placement, ReplicaCore, type Result } from "./core/mod.ts";
 import { dropExemption, retireIfReset } from "./disk_reset.ts";
 import { Follower } from "./follower.ts";
 import { discardIfSurplus, release } from "./give_up.ts";
 import { notOwner, Owner } from "./owner.ts";
-import { type CopyState, isReserved, type OwnerRecord, type StoredRecord } from "./owner_record.ts";
+import { type CopyState, isReserved, type OwnerRecord } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 import { RecentBatches } from "./recent_batches.ts";
 import { exemptionOf, isFromEarlierMembership, reservationOf } from "./reservation.ts";
 import { beginLog } from "./sent_log.ts";
+import { findStanding } from "./standing.ts";
 
 /** The pause between two turns. */
 const REST_MS: Record<Placement, number> = { chosen: 250 * MS, elsewhere: 2 * SECOND, unused: 15 * SECOND };
@@ -213,12 +214,12 @@ export class Replica {
 
   async #runTurn(): Promise<"rest" | "next turn"> {
     using turn = new DisposableStack();
-    for (let answer: StoredRecord | undefined;;) {
+    for (let result: Result;;) {
       const seen = this.#woken.count;
-      const effect = this.#core.step(this.#facts(), answer);
+      const effect = this.#core.step(this.#facts(), result);
       if (typeof effect === "string") return effect;
       this.#publish();
-      answer = await this.#perform(effect, turn, seen) ?? undefined;
+      result = await this.#perform(effect, turn, seen) ?? undefined;
     }
   }
 
@@ -232,6 +233,7 @@ export class Replica {
       isIntact: disk.isIntact(),
       isDiskFull: ports.isDiskFull(),
       isFollowerInSync: this.follower.isInSync,
+      hasFollowerCaughtUp: this.follower.hasCaughtUp,
       isFromEarlierMembership: isFromEarlierMembership(ports),
       fence: ports.fence(),
       isRunning: ports.isRunning(),
@@ -245,7 +247,7 @@ export class Replica {
   }
 
   /** `turn` holds what lasts until the turn ends. `seen` counts the wake-ups from before the core's step. */
-  async #perform(effect: Effect, turn: DisposableStack, seen: number): Promise<StoredRecord | void> {
+  async #perform(effect: Effect, turn: DisposableStack, seen: number): Promise<Result | void> {
     const { ports } = this;
     switch (effect.kind) {
       case "read":
@@ -259,6 +261,8 @@ export class Replica {
         return await this.#check.run(effect.occasion);
       case "retire if reset":
         return void await retireIfReset(ports, effect.stored);
+      case "compare copies":
+        return await findStanding(ports, effect.record);
       case "discard if surplus":
         return await discardIfSurplus(ports, this.follower, effect.stored);
       case "record detachment":

@@ -57,6 +57,11 @@ export class Invariants {
     this.checkCandidates(world);
   }
 
+  /** Returns the rows of all answered writes of a history. */
+  answeredRows(id: number): ReadonlySet<string> {
+    return this.#history(id).written;
+  }
+
   /** An owner starts on an old disk image and can ask nobody. The writes so far only have to be kept somewhere. */
   onUnnoticedImage(id: number): void {
     const history = this.#history(id);

@@ -1,8 +1,12 @@
 /** The states of a chosen copy on its way to owning the data through the store and the lease. */
-import type { StoredRecord } from "../owner_record.ts";
+import { MINUTE } from "../../../base/mod.ts";
+import { isFailover, type StoredRecord } from "../owner_record.ts";
 import type { Effect } from "./effect.ts";
 import { Claiming } from "./owning.ts";
 import { type Input, type Next, Pausing, type State } from "./state.ts";
+
+/** How long a copy leaves the failover to a follower that is ahead. That one may turn out to be unable. */
+const GIVE_WAY_MS = 1 * MINUTE;
 
 /** A damaged copy gets a new id here, and so leaves the in-sync set. */
 export class Verifying implements State {
@@ -53,6 +57,32 @@ class CheckingDisk implements State {
   next({ status, facts }: Input): Next {
     const { stored, fence } = this;
     status.judge(stored, facts);
-    return status.isEligible ? new Claiming({ kind: "record", stored }, fence) : "rest";
+    if (!status.isEligible) return "rest";
+    // An image needs a boot, so a copy that this agent has seen up to date takes over without a further wait.
+    const mayBeImage = !facts.hasFollowerCaughtUp && !status.hasOwned;
+    const { record } = stored;
+    if (mayBeImage && record && facts.copy && isFailover(record, facts.copy)) return new Comparing(stored, fence);
+    return new Claiming({ kind: "record", stored, isConfirmed: true }, fence);
+  }
+}
+
+/** Keeps a recent image of the disk from overwriting a follower that has later writes. */
+class Comparing implements State {
+  readonly effect: Effect;
+
+  constructor(private readonly stored: StoredRecord, private readonly fence: number) {
+    this.effect = { kind: "compare copies", record: stored.record! };
+  }
+
+  next({ status, facts, standing }: Input): Next {
+    const { stored, fence } = this;
+    const { epoch } = stored.record!;
+    // Give way only once, because a follower that cannot take over would keep the service down for ever.
+    if (standing === "behind" && status.givenWay?.epoch !== epoch) {
+      status.givenWay = { epoch, untilMs: facts.nowMs + GIVE_WAY_MS };
+    }
+    status.judge(stored, facts);
+    if (!status.isEligible) return "next turn";
+    return new Claiming({ kind: "record", stored, isConfirmed: standing === "confirmed" }, fence);
   }
 }

@@ -1,12 +1,17 @@
-import type { Reservation, StoredRecord } from "../owner_record.ts";
+import type { OwnerRecord, Reservation, StoredRecord } from "../owner_record.ts";
+import type { Standing } from "../standing.ts";
+
+/** The result of an effect. */
+export type Result = StoredRecord | Standing | undefined;
 
 /** What gives a node the right to own the data. */
 export type ClaimBasis =
-  | { readonly kind: "record"; readonly stored: StoredRecord }
+  /** `isConfirmed` is false if the copy may come from an older image of its disk. */
+  | { readonly kind: "record"; readonly stored: StoredRecord; readonly isConfirmed: boolean }
   | { readonly kind: "reservation"; readonly reservation: Reservation }
   | { readonly kind: "takeover" };
 
-/** Work for the driver. Only "read" has a result. */
+/** Work for the driver. Only "read" and "compare copies" have a result. */
 export type Effect =
   /** Reads the store's record. If that is optional, a silent store gives no answer instead of an error. */
   | { readonly kind: "read"; readonly isOptional: boolean }
@@ -15,6 +20,7 @@ export type Effect =
   | { readonly kind: "run task" }
   | { readonly kind: "check files"; readonly occasion: "daily" | "silent owner" | "takeover" }
   | { readonly kind: "retire if reset"; readonly stored: StoredRecord | undefined }
+  | { readonly kind: "compare copies"; readonly record: OwnerRecord }
   | { readonly kind: "discard if surplus" | "record detachment" | "record takeover"; readonly stored: StoredRecord }
   | { readonly kind: "drop exemption" }
   | { readonly kind: "await idle lease" }

@@ -13,6 +13,7 @@ export interface Facts {
   readonly isIntact: boolean;
   readonly isDiskFull: boolean;
   readonly isFollowerInSync: boolean;
+  readonly hasFollowerCaughtUp: boolean;
   readonly isFromEarlierMembership: boolean;
   readonly fence: number | undefined;
   readonly isRunning: boolean;

@@ -10,6 +10,8 @@
  *                                └──────▶ RecordingDetachment
  *     unverified   Verifying
  *     candidate    Asking ▶ Pausing ▶ AskingAgain ▶ CheckingDisk ───────────┐
+ *                                                          ▼                │
+ *                                                       Comparing ──────────┤
  *     reserved     AskingIfPossible ▶ Pausing ▶ CheckingReservedDisk ───────┤
  *                                        ▼                                  │
  *     overruled    Pausing ▶ DroppingExemption ▶ ReturningLease             │
@@ -25,11 +27,12 @@
  *    that lacks writes never keeps the lease from one that has them.
  * 2. It claims the data only with the lease, on a record that it has read after `Pausing`. The old owner can confirm no
  *    write from then on, and the claim's compare-and-swap fails if the record has changed.
+ *    A copy that has had no owner since its agent started first gives way to a follower that is ahead (`Comparing`).
  * 3. Only reserved and forced data is owned without the store, and only until a later owner is known.
  * 4. A worker may start only in `Owning`. One that has survived its agent goes on while its fence stays the same.
  * 5. An owner lets go in this order: the worker ends, the copies get its last writes, the store learns it, and the
  *    lease is returned.
  */
-export type { ClaimBasis, Effect } from "./effect.ts";
+export type { ClaimBasis, Effect, Result } from "./effect.ts";
 export type { Facts, Placement } from "./facts.ts";
 export { ReplicaCore } from "./replica_core.ts";

@@ -18,6 +18,7 @@ export class Claiming implements State {
     const { status } = input;
     status.mayRun = status.isChosen;
     status.hasCrashed = false;
+    status.hasOwned = true;
     status.survivorFence = undefined;
     // The new worker needs time to start, and the followers to report their disks.
     status.fullDisk = new FullDiskWatch();

@@ -1,6 +1,6 @@
-import { type CopyState, RESET_PROBLEM, type StoredRecord } from "../owner_record.ts";
+import { type CopyState, RESET_PROBLEM } from "../owner_record.ts";
 import { Asking, Verifying } from "./candidate.ts";
-import type { Effect } from "./effect.ts";
+import type { Effect, Result } from "./effect.ts";
 import { askIfPossible, endExemption, isExempt, ownForced, ownReserved } from "./exempt.ts";
 import type { Facts, Placement } from "./facts.ts";
 import { Standby } from "./standby.ts";
@@ -31,9 +31,10 @@ export class ReplicaCore {
     this.status = new ReplicaStatus(copy, hasSurvivor);
   }
 
-  /** Begins a turn, or goes on after the last effect, whose result is `answer`. Returns the next effect, or the turn's end. */
-  step(facts: Facts, answer?: StoredRecord): Effect | "rest" | "next turn" {
-    const input = { status: this.status, facts, answer };
+  /** Begins a turn, or goes on after the last effect, which had `result`. Returns the next effect, or the turn's end. */
+  step(facts: Facts, result?: Result): Effect | "rest" | "next turn" {
+    const [answer, standing] = typeof result === "string" ? [undefined, result] : [result, undefined];
+    const input = { status: this.status, facts, answer, standing };
     this.status.fullDisk.observe(facts);
     const next = this.#state === undefined ? firstState(input) : this.#state.next(input);
     this.#state = typeof next === "string" ? undefined : next;

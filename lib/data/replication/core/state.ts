@@ -1,4 +1,5 @@
 import type { StoredRecord } from "../owner_record.ts";
+import type { Standing } from "../standing.ts";
 import type { Effect } from "./effect.ts";
 import type { Facts } from "./facts.ts";
 import type { ReplicaStatus } from "./status.ts";
@@ -9,6 +10,8 @@ export interface Input {
   readonly facts: Facts;
   /** The result of a "read". */
   readonly answer: StoredRecord | undefined;
+  /** The result of "compare copies". */
+  readonly standing: Standing | undefined;
 }
 
 /** The next state, or the end of the turn. The next turn begins after a pause, or at once. */

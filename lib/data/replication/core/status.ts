@@ -32,6 +32,10 @@ export class ReplicaStatus {
   isVerified = false;
   /** Whether this node was interrupted as the owner, so that its folder may have lost writes that were not synced. */
   hasCrashed: boolean;
+  /** Whether this agent has owned the data. */
+  hasOwned = false;
+  /** The epoch after which this copy has left the failover to a follower that is ahead, and for how long. */
+  givenWay: { readonly epoch: number; readonly untilMs: number } | undefined;
   /** The fence of a worker that has survived the agent's restart, while this node may still confirm its writes. */
   survivorFence: number | undefined;
   ended: EndedEpoch | undefined;
@@ -74,6 +78,9 @@ export class ReplicaStatus {
     }
     if (this.hasLaterOwner(facts)) return "another node has taken the data over";
     if (this.fullDisk.isHandingOver(facts, stored.record)) return FULL_DISK_PROBLEM;
+    if (this.givenWay && this.givenWay.epoch === stored.record?.epoch && facts.nowMs < this.givenWay.untilMs) {
+      return "another copy has later writes";
+    }
     if (copy === undefined && stored.record === undefined && facts.hasCopyElsewhere) {
       return "other nodes have copies of its data, of which the store has no record";
     }

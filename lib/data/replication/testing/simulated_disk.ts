@@ -2,6 +2,7 @@ import type { Capture, ChangeReader } from "../../capture/mod.ts";
 import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
 import { type CopyState, counterOfOwner, type Position, type Span } from "../owner_record.ts";
 import type { CopyDisk, SentLog } from "../ports.ts";
+import type { LostWrites } from "../progress.ts";
 import { reservationOf } from "../reservation.ts";
 import type { World } from "./world.ts";
 
@@ -18,6 +19,8 @@ export class Platter {
   synced = new Set<string>();
   /** The rows that were saved before replication could remove them. */
   setAside = new Set<string>();
+  /** Those of them that stay until a user removes them, and cause a finding. */
+  reported = new Set<string>();
   /** How often a whole history was set aside. */
   forks = 0;
   position: Position | undefined;
@@ -66,6 +69,7 @@ export class SimulatedDisk implements CopyDisk {
   keepHistory(): Promise<void> {
     return this.#write(() => {
       this.platter.setAside = this.platter.setAside.union(this.platter.rows);
+      this.platter.reported = this.platter.reported.union(this.platter.rows);
       this.platter.forks++;
     });
   }
@@ -90,11 +94,16 @@ export class SimulatedDisk implements CopyDisk {
     return this.#write(() => void (this.platter.state = state));
   }
 
-  async follow(state: CopyState, setAsideUnless: string | undefined, hasLostWrites = false): Promise<FileTable> {
-    if (setAsideUnless !== undefined && hasLostWrites) await this.keepHistory();
+  async follow(
+    state: CopyState,
+    setAsideUnless: string | undefined,
+    lostWrites: LostWrites = "none",
+  ): Promise<FileTable> {
+    if (setAsideUnless !== undefined && lostWrites === "proven") await this.keepHistory();
     return await this.#write(() => {
       if (setAsideUnless !== undefined) this.platter.setAside = this.platter.setAside.union(this.platter.rows);
       const { state: before, rows } = this.platter;
+      if (lostWrites === "possible") this.platter.reported = this.platter.reported.union(rows);
       if (before !== undefined && before.role !== "follower") {
         this.platter.position = {
           epoch: before.epoch,
@@ -159,7 +168,8 @@ export class SimulatedDisk implements CopyDisk {
 
   discard(keepsFiles: boolean): Promise<void> {
     const setAside = keepsFiles ? this.platter.setAside.union(this.platter.rows) : this.platter.setAside;
-    return this.#write(() => void Object.assign(this.platter, new Platter(), { setAside }));
+    const reported = keepsFiles ? this.platter.reported.union(this.platter.rows) : this.platter.reported;
+    return this.#write(() => void Object.assign(this.platter, new Platter(), { setAside, reported }));
   }
 
   #findDamage(): void {
