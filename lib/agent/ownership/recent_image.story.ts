@@ -44,7 +44,7 @@ function restore({ world }: Scene, node: SimulatedNode, stopped: readonly Simula
 function untilAllFollow(world: World): void {
   world.repair();
   world.untilWritten();
-  world.until(() => world.store.stored.record!.isComplete, "the copies do not return");
+  world.until(() => world.store.stored.record!.isComplete && world.serving !== undefined, "the copies do not return");
 }
 
 function expectNoAlarm({ nodes }: World): void {
@@ -78,19 +78,29 @@ test.each(RESTORES.flatMap((one) => SEEDS.map((seed) => ({ ...one, seed }))))(
   },
 );
 
-test.each(SEEDS)("a follower that was away when an image took over keeps and reports its writes (seed %d)", (seed) => {
-  const scene = start(seed);
-  const { world, owner, followers: [restored, absent] } = scene;
-  const answered = restore(scene, restored, world.nodes);
-  world.invariants.onUnnoticedImage(owner.platter.state!.history);
-  world.invariants.restored.add(absent.name);
-  for (const node of [restored, owner]) node.startAgent();
-  // The service waits if the store's record happens to reveal the image.
-  world.until(() => restored.platter.state!.role === "owner", "the image neither takes over nor retires");
-  untilAllFollow(world);
-  const { rows } = world.serving!.platter;
-  expect(answered.isSubsetOf(rows) || answered.isSubsetOf(absent.platter.reported)).toBe(true);
-});
+test.each(SEEDS.flatMap((seed) => [[false, seed], [true, seed]] as const))(
+  "a follower that was away when an image took over keeps and reports its writes (no longer needed: %j, seed %d)",
+  (isSurplus, seed) => {
+    const scene = start(seed);
+    const { world, owner, followers: [restored, absent] } = scene;
+    const answered = restore(scene, restored, world.nodes);
+    world.invariants.onUnnoticedImage(owner.platter.state!.history);
+    world.invariants.restored.add(absent.name);
+    for (const node of [restored, owner]) node.startAgent();
+    // The service waits if the store's record happens to reveal the image.
+    world.until(() => restored.platter.state!.role === "owner", "the image neither takes over nor retires");
+    if (isSurplus && !restored.platter.state!.isReset) {
+      world.untilWritten();
+      world.deploy(restored, "good", { copies: 2 });
+      world.until(() => world.store.stored.record!.isComplete, "two copies are not enough");
+      absent.startAgent();
+      world.until(() => absent.platter.state === undefined, "the surplus copy stays");
+    }
+    untilAllFollow(world);
+    const { rows } = world.serving!.platter;
+    expect(answered.isSubsetOf(rows) || answered.isSubsetOf(absent.platter.reported)).toBe(true);
+  },
+);
 
 test.each(SEEDS)("a former owner keeps and reports what an image of its only follower lacks (seed %d)", (seed) => {
   const scene = start(seed, 2);

@@ -214,7 +214,8 @@ export class Replica {
 
   async #runTurn(): Promise<"rest" | "next turn"> {
     using turn = new DisposableStack();
-    for (let result: Result;;) {
+    let result: Result;
+    for (;;) {
       const seen = this.#woken.count;
       const effect = this.#core.step(this.#facts(), result);
       if (typeof effect === "string") return effect;
