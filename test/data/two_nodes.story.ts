@@ -56,7 +56,7 @@ describe.skipIf(process.platform !== "linux")("a service with copies on two node
   test("the table protects the files where they are", async () => {
     await deploy(ann, "");
     await placeAndCheck(ann, "before the table");
-    expect((await ann.cell(["data", "orders"])).exit).not.toBe(0);
+    expect((await ann.ok(["data", "orders"])).stdout).not.toContain("in sync");
     await deploy(bob, "[cell.data]\ncopies = 2");
     expect((await untilInSync())[0].name).toBe("ann");
     await placeAndCheck(bob, "with the table");
