@@ -54,7 +54,7 @@ export function moveTargetOf({ moves }: SizeRecord): string | undefined {
  * `isPlacedByCopies`.
  */
 export function copyPlanOf(
-  { service, size, authors, intermittent }: DesiredState,
+  { service, size, authors, intermittent, standIn }: DesiredState,
   reports: Plan["reports"],
   { membership, sha256 }: PlanContext,
 ): CopyPlan | undefined {
@@ -78,6 +78,7 @@ export function copyPlanOf(
       node === target,
       fits(node),
       isCurrent && hasLease && isFresh,
+      node.id === standIn,
       isCurrent === isOwner,
       copy!.epoch,
       !avoided?.includes(node.id),

@@ -58,6 +58,11 @@ export class DataReturn {
     if (this.#isMoveOver(plan, status) && this.#mayMove(plan)) {
       this.#writeMoves(plan, plan.size.moves.filter(({ node }) => node !== self.id));
     }
+    // The target of a move outranks a stand-in, so a target that cannot get the lease would keep the service down.
+    const { standIn, copies } = plan;
+    if (standIn === self.id && copies?.target !== undefined && copies.target !== self && this.#mayMove(plan)) {
+      this.#writeMoves(plan, plan.size.moves.filter(({ node }) => node !== copies.target!.id));
+    }
     const owner = preferred?.node === self.id ? ownerToRelieve(plan, self, status) : undefined;
     this.#wellSinceMs = owner === undefined ? Infinity : Math.min(this.#wellSinceMs, nowMs);
     const isToGiveBack = status?.hasLease === true && preferred !== undefined && preferred.node !== self.id &&

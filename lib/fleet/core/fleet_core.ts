@@ -175,9 +175,11 @@ export class FleetCore implements FleetState {
   plan(service: string): Plan | undefined {
     const desired = desiredStateOf(service, this.records);
     const { context } = this;
-    const silent = this.#reconcilers.get(service)?.tracker.silentAt(context.nowMs);
+    const reconciler = this.#reconcilers.get(service);
+    const silent = reconciler?.tracker.silentAt(context.nowMs);
+    const standIn = reconciler?.standInWatch.standIn;
     const intermittent = desired?.size.hasCopies ? readIntermittentCopies(this.extensions, service) : undefined;
-    return desired && planOf({ ...desired, extras: this.#extras.get(service), silent, intermittent }, context);
+    return desired && planOf({ ...desired, extras: this.#extras.get(service), silent, intermittent, standIn }, context);
   }
 
   /** Returns the user-facing status report for a plan. */

@@ -11,7 +11,8 @@
  * timers, so a node that crashes at any step resumes from its records and its running services. Settings that are
  * deployed with a release are kept or rolled back with that release (size_trial.ts). If a merge pairs a release with
  * settings that differ from it in `[cell.data]`, a node repairs them (settings_repair.ts). The nodes of a service without
- * placement stand in its settings, and the planner takes them as they are (pinned_placement.ts).
+ * placement stand in its settings, and the planner takes them as they are (pinned_placement.ts). If the chosen node
+ * gossips but cannot get the lease, another copy of the data stands in (stand_in_watch.ts).
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
 export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";

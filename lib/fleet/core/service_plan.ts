@@ -47,6 +47,8 @@ export interface DesiredState {
   readonly silent?: ReadonlySet<string> | undefined;
   /** The copies of its data that their owners have found to come and go. */
   readonly intermittent?: IntermittentCopies | undefined;
+  /** This node's id while it stands in for a node that cannot get the lease. See `StandInWatch`. */
+  readonly standIn?: string | undefined;
 }
 
 /** The placement of a service with `[cell.data]`, computed from the nodes' reports on their data copies. */

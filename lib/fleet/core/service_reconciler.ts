@@ -32,6 +32,7 @@ import {
   type Plan,
 } from "./service_plan.ts";
 import { MISMATCH_TEXT, mismatchOf } from "./settings_repair.ts";
+import { StandInWatch } from "./stand_in_watch.ts";
 import { isStranded } from "./substitute_nodes.ts";
 import { isPinned, isStoppedOn } from "./pinned_placement.ts";
 
@@ -75,6 +76,7 @@ interface StepInput {
 /** Reconciles this node's instances of one service with the plan, and reports the progress. */
 export class ServiceReconciler {
   readonly tracker = new RolloutTracker();
+  readonly standInWatch: StandInWatch;
   /** When the next `step` is due if nothing else triggers one. */
   nextAtMs = Infinity;
   readonly #action: PendingAction;
@@ -104,6 +106,7 @@ export class ServiceReconciler {
 
   constructor(private readonly service: string, private readonly options: ReconcilerOptions) {
     this.#action = new PendingAction(options.steadyMs, () => options.requestReconcile(service));
+    this.standInWatch = new StandInWatch(service, options);
   }
 
   /** Applies the plan on this node. Returns the node's status, or undefined if it has nothing to report. */
@@ -115,7 +118,8 @@ export class ServiceReconciler {
     const ownPlan = isStopped ? { ...plan, size: { ...plan.size, isStopped } } : plan;
     const input = { plan: ownPlan, self, local, before: own ?? EMPTY_STATUS };
     this.tracker.follow(plan, nowMs);
-    this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs);
+    this.standInWatch.step(plan, self.id);
+    this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs, this.standInWatch.nextAtMs);
     const status = this.#withCopy(input, this.#act(input, nowMs));
     // Ignore an attempt at any release but the current one when choosing the poll interval. The status still reports a
     // failed release's attempt while the previous release is restored.

@@ -63,6 +63,8 @@ export class World {
   readonly invariants = new Invariants();
   /** The share of messages to the store and the copies that are lost, and that of those that are very late. */
   lossRate = 0;
+  /** The nodes that get no request through to the store, whatever else they reach. */
+  readonly storeless = new Set<SimulatedNode>();
   /** The share of calls that write. */
   writeShare = 0.15;
   readonly #fleet: SimulatedFleet;
@@ -195,6 +197,7 @@ export class World {
   repair(): void {
     this.lossRate = 0;
     this.store.isDown = false;
+    this.storeless.clear();
     for (const [from, to] of this.#cuts.splice(0)) {
       this.#fleet.gossip.network.restoreLink(from.member.gossip.address, to.member.gossip.address);
     }
@@ -215,7 +218,7 @@ export class World {
     const reached = members.filter((member) =>
       member.agent !== undefined && (way === "request" ? this.passes(node, member) : this.passes(member, node))
     );
-    return !this.store.isDown && 2 * reached.length > members.length;
+    return !this.store.isDown && !this.storeless.has(node) && 2 * reached.length > members.length;
   }
 
   newId(): string {
