@@ -24,7 +24,7 @@ test.each([1, 2, 3])(
   (seed) => {
     const { world, owner } = withThreeCopies(seed);
     world.storeless.add(owner);
-    untilMoved(world, owner, 14 * SECOND);
+    untilMoved(world, owner, 15 * SECOND);
   },
 );
 
@@ -34,16 +34,16 @@ test.each([0, 1])(
     const { world, owner, followers } = withThreeCopies();
     world.storeless.add(followers[index]!);
     owner.cutPower();
-    untilMoved(world, owner, 14 * SECOND);
+    untilMoved(world, owner, 15 * SECOND);
   },
 );
 
 test("the data's return to a node that cannot reach the store is withdrawn", () => {
   const { world, owner } = withThreeCopies();
   world.storeless.add(owner);
-  untilMoved(world, owner, 14 * SECOND);
+  untilMoved(world, owner, 15 * SECOND);
   world.until(() => world.serving === undefined, "no return begins", RETURN_AFTER_MS + MINUTE);
-  untilMoved(world, owner, 14 * SECOND);
+  untilMoved(world, owner, 15 * SECOND);
   const { worker } = world.serving!;
   world.run(MINUTE);
   expect(world.serving?.worker === worker).toBe(true);

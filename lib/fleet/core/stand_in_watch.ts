@@ -47,7 +47,8 @@ export class StandInWatch {
 
   #poll(self: string, rank: number): void {
     const { leases, steadyMs, requestReconcile } = this.options;
-    const wait = this.#wait ??= { freeSinceMs: Infinity, askAtMs: steadyMs() };
+    // Every failover and restart has a short wait, which is not worth a request.
+    const wait = this.#wait ??= { freeSinceMs: Infinity, askAtMs: steadyMs() + POLL_MS };
     if (steadyMs() < wait.askAtMs) return;
     wait.askAtMs = Infinity;
     leases.askIsFree?.(this.service, (isFree) => {
