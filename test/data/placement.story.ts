@@ -118,5 +118,5 @@ story("a deploy asks before it drops the table, and a rollback keeps it", async 
   const text = await said("rollback", "hello");
   for (const part of ["keeps its present [cell.data]", "not rewound"]) expect(text).toContain(part);
   expect(await bob.call<string>("hello", "greet")).toBe("second");
-  await said("wait", "synced", "hello");
+  await untilCopiesOn("bob,dan");
 });

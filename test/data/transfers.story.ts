@@ -49,7 +49,7 @@ story("a pulled folder is repaired and pushed back to all copies", async () => {
   expect(readFileSync(join(other.home, "data/orders/photo")).equals(PHOTO)).toBe(true);
   using before = new Database(join(replaced, "orders.db"));
   expect(before.query("SELECT item FROM orders").values()).toEqual([["tea"]]);
-  expect((await other.cell(["data", "restore", "orders"])).stderr).toContain("names no backup");
+  expect((await other.cell(["data", "restore", "orders"])).stderr).toContain("has no backup");
 });
 
 story("an interrupted pull leaves nothing that blocks the next one", async () => {

@@ -88,7 +88,8 @@ test.each([[0, 0], [1, 0], [1, 2], [2, 0]])(
     const scene = withImage();
     const { world, owner, follower } = scene;
     for (let count = 0; count < before; count++) (reboot(owner), world.untilWritten());
-    const lost = scene.bootImage();
+    scene.bootImage();
+    const lost = new Set(follower.platter.rows);
     world.isolate(owner);
     world.invariants.onUnnoticedImage(owner.platter.state!.history);
     for (let count = 0; count <= after; count++) (reboot(owner), world.untilWritten());

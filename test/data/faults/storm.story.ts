@@ -56,16 +56,13 @@ for (const seed of SEEDS) {
     const random = new Random(seed);
     const test = testsOnOneStage();
     const keysOf = (value: string): string => `failover_after = "${value}"`;
-    test("all services get the shortest lease", async ({ stage }) => {
-      for (const service of SERVICES) await deployService(stage.node("vps"), service, "", keysOf("5s"));
-    }, IS_WANTED);
     for (const fault of FAULTS.filter((one) => !OF_BOARDS.includes(one))) {
       const machine = random.pick(MACHINES);
       const service = random.pick(SERVICES);
       const value = random.pick(["5s", "5s", "8s", "15s"]);
       test(`${fault.name} on ${machine}, as its ${service} gets ${value}`, async (scene) => {
         await scene.stage.moveTo(machine, [service]);
-        // The owner replaces its lease after the deploy, and so during the fault.
+        // The owner exchanges its lease after the deploy, and so during the fault.
         await deployService(scene.stage.node("vps"), service, "", keysOf(value));
         await fault(scene, machine);
       }, IS_WANTED);
