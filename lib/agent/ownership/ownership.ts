@@ -72,9 +72,10 @@ export class Ownership implements FleetLeases {
   /** A short lease risks a restart after a stall, so only data that can fail over gets one by default. */
   askedLease(service: string): AskedLease {
     const placement = this.ports.placement();
-    if (placement === undefined) return "as before";
+    const futile = placement?.futileFailover();
+    if (placement === undefined || futile === "unknown") return "as before";
     const size = placement.desiredState(service)?.size;
-    const canFailOver = size?.hasCopies === true && placement.futileFailover() !== "two members";
+    const canFailOver = size?.hasCopies === true && futile !== "two members";
     return failoverAfterIn(size?.where ?? []) ?? (canFailOver ? "shortest" : LEASE_MS);
   }
 
