@@ -43,7 +43,8 @@ export async function endsForPort(
   instances: readonly InstanceView[],
 ): Promise<boolean> {
   const newest = releases.at(-1);
-  if (swap !== "after" || newest === undefined) return false;
+  // An exactly-one service stops first whatever its ports are.
+  if (swap !== "after" || newest === undefined || newest.marks.isLeased) return false;
   if (heldPorts(instances.filter(({ id }) => id.service === name)).length === 0) return false;
   return packageManifest(newest.package).swap === undefined;
 }

@@ -43,7 +43,7 @@ export function workerVariables(service: string, release: ReleaseCode, sources: 
   if (!isLeased) return opened;
   const fence = sources.fenceOf(service);
   if (fence === undefined) {
-    throw new CellError("FAILED_PRECONDITION", "it is exactly-one, and this node has no lease");
+    throw new CellError("FAILED_PRECONDITION", "it is exactly-one, and this node does not have its lease and data yet");
   }
   return { ...opened, [FENCE_VARIABLE]: String(fence) };
 }
