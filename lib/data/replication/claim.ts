@@ -5,6 +5,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { ClaimBasis } from "./core/mod.ts";
 import {
+  type Claim,
   type CopyState,
   firstRecord,
   firstUnusedEpoch,
@@ -23,17 +24,6 @@ import { positionOf } from "./progress.ts";
 import { reservationOf } from "./reservation.ts";
 
 const SKIPPED_EPOCHS = 1000;
-
-/**
- * The ownership record that makes this node the owner of a service's data. `revision` is its revision in the Raft
- * store, 0 if it is not known, or undefined after a takeover without the store.
- */
-export interface Claim {
-  readonly record: OwnerRecord;
-  readonly revision: number | undefined;
-  /** The `firstUnusedEpoch` before the claim. */
-  readonly unusedEpoch?: number | undefined;
-}
 
 /** Returns the record of this node's next epoch as the owner. Only a claim on the store's record writes to the store. */
 export async function beginEpoch(ports: ReplicaPorts, basis: ClaimBasis): Promise<Claim> {

@@ -60,12 +60,12 @@ export {
   counterOfOwner,
   type HistoryPoint,
   isReserved,
+  type LostWrites,
   type OwnerRecord,
   type Position,
   type Span,
 } from "./owner_record.ts";
 export type { Owner } from "./owner.ts";
 export type * from "./ports.ts";
-export type { LostWrites } from "./progress.ts";
 export { Replica } from "./replica.ts";
 export { reservationOf } from "./reservation.ts";

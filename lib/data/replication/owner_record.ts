@@ -302,3 +302,20 @@ export function firstRecord(store: string, state: CopyState, node: string): Owne
 export function isSame(one: unknown, other: unknown): boolean {
   return JSON.stringify(one) === JSON.stringify(other);
 }
+
+/**
+ * Whether a copy has answered writes that a failover has left out. "proven": the successor began with less than this
+ * former owner had seen on its disk. "possible": nothing confirmed the successor's files, and this copy is not behind them.
+ */
+export type LostWrites = "none" | "possible" | "proven";
+
+/**
+ * The ownership record that makes this node the owner of a service's data. `revision` is its revision in the Raft
+ * store, 0 if it is not known, or undefined after a takeover without the store.
+ */
+export interface Claim {
+  readonly record: OwnerRecord;
+  readonly revision: number | undefined;
+  /** The `firstUnusedEpoch` before the claim. */
+  readonly unusedEpoch?: number | undefined;
+}

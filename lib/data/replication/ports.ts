@@ -3,8 +3,7 @@ import type { ReplicaSurroundings } from "../../fleet/core/mod.ts";
 import type { PolicyKeys } from "../../package/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import type { CopyState, HistoryPoint, OwnerRecord, Position, Span, StoredRecord } from "./owner_record.ts";
-import type { LostWrites } from "./progress.ts";
+import type { CopyState, HistoryPoint, LostWrites, OwnerRecord, Position, Span, StoredRecord } from "./owner_record.ts";
 
 /** The clocks and the timer that a replica uses. */
 export interface Clock {

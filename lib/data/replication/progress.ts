@@ -9,6 +9,7 @@ import {
   type CopyState,
   type Failover,
   isUnconfirmed,
+  type LostWrites,
   type OwnerRecord,
   type Position,
   type Progress,
@@ -41,12 +42,6 @@ export async function isBehindRecord(disk: CopyDisk, record: OwnerRecord | undef
   const own = state.role === "follower" ? position : { epoch: state.epoch, counter: state.ticket ?? 0 };
   return own === undefined || isBefore(own, entry);
 }
-
-/**
- * Whether a copy has answered writes that a failover has left out. "proven": the successor began with less than this
- * former owner had seen on its disk. "possible": nothing confirmed the successor's files, and this copy is not behind them.
- */
-export type LostWrites = "none" | "possible" | "proven";
 
 /** Judges a copy that is about to follow, or to be removed. `position` is that of `CopyDisk.position`. */
 export function lostWritesOf(

@@ -7,8 +7,7 @@
  * so that the positions still differ. A span that is logged in advance covers a lost position once in 4,096 times.
  */
 import type { Capture } from "../capture/mod.ts";
-import type { Claim } from "./claim.ts";
-import { isReserved, type OwnerRecord, type Position, type Span } from "./owner_record.ts";
+import { type Claim, isReserved, type OwnerRecord, type Position, type Span } from "./owner_record.ts";
 import type { ReplicaPorts, SentLog } from "./ports.ts";
 
 /** The log keeps this many spans, which fit into one disk sector. */

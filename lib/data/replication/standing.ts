@@ -4,6 +4,7 @@
  * all answered writes, so one that is not ahead confirms that this copy has them too.
  */
 import { SECOND } from "../../base/mod.ts";
+import type { Standing } from "./core/mod.ts";
 import { firstVerdict, followersIn } from "./follower_points.ts";
 import type { OwnerRecord, Position } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
@@ -11,12 +12,6 @@ import { isBefore, positionOf } from "./progress.ts";
 
 /** How long a copy waits for a follower, which may have just booted too. One that answers later keeps its files. */
 const ASK_MS_MAX = 3 * SECOND;
-
-/**
- * "confirmed": the copy has all answered writes. "behind": a follower that can take over has later ones. "unconfirmed":
- * nobody can tell.
- */
-export type Standing = "confirmed" | "behind" | "unconfirmed";
 
 /** Asks the followers in `record`. This copy's follower must be paused. */
 export async function findStanding(ports: ReplicaPorts, record: OwnerRecord): Promise<Standing> {

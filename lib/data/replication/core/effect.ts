@@ -1,5 +1,10 @@
 import type { OwnerRecord, Reservation, StoredRecord } from "../owner_record.ts";
-import type { Standing } from "../standing.ts";
+
+/**
+ * "confirmed": the copy has all answered writes. "behind": a follower that can take over has later ones. "unconfirmed":
+ * nobody can tell.
+ */
+export type Standing = "confirmed" | "behind" | "unconfirmed";
 
 /** The result of an effect. */
 export type Result = StoredRecord | Standing | undefined;

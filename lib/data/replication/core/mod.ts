@@ -33,6 +33,6 @@
  * 5. An owner lets go in this order: the worker ends, the copies get its last writes, the store learns it, and the
  *    lease is returned.
  */
-export type { ClaimBasis, Effect, Result } from "./effect.ts";
+export type { ClaimBasis, Effect, Result, Standing } from "./effect.ts";
 export type { Facts, Placement } from "./facts.ts";
 export { ReplicaCore } from "./replica_core.ts";

@@ -1,6 +1,5 @@
 import type { StoredRecord } from "../owner_record.ts";
-import type { Standing } from "../standing.ts";
-import type { Effect } from "./effect.ts";
+import type { Effect, Standing } from "./effect.ts";
 import type { Facts } from "./facts.ts";
 import type { ReplicaStatus } from "./status.ts";
 

@@ -1,8 +1,7 @@
 import type { Capture, ChangeReader } from "../../capture/mod.ts";
 import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
-import { type CopyState, counterOfOwner, type Position, type Span } from "../owner_record.ts";
+import { type CopyState, counterOfOwner, type LostWrites, type Position, type Span } from "../owner_record.ts";
 import type { CopyDisk, SentLog } from "../ports.ts";
-import type { LostWrites } from "../progress.ts";
 import { reservationOf } from "../reservation.ts";
 import type { World } from "./world.ts";
 
