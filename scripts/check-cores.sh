@@ -11,6 +11,7 @@ exec scripts/deno.sh check \
   lib/net/wire/mod.ts \
   lib/net/root_key_rules/mod.ts \
   lib/rpc/routing/core/mod.ts \
+  lib/package/data_policy/mod.ts \
   lib/service/scaling_rules/mod.ts \
   lib/store/kv/mod.ts \
   lib/cluster/gossip/membership/mod.ts \

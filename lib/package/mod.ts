@@ -73,6 +73,7 @@
  *
  *     format/             the manifest and its limits
  *     environment/        reads the variables
+ *     data_policy/        what the keys of `[cell.data]` mean for writes and failovers; pure
  *     config/             reads `cell.toml`
  *     store/              writes, opens, sends and prunes the packages of the home
  *     working_directory/  links the files of the running releases into the data folder

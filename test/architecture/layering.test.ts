@@ -38,6 +38,7 @@ const PURE = [
   "lib/net/wire",
   "lib/net/root_key_rules",
   "lib/rpc/routing/core",
+  "lib/package/data_policy",
   "lib/service/scaling_rules",
   "lib/store/kv",
   "lib/cluster/gossip/membership",

@@ -7,7 +7,8 @@ import { counterOfOwner, type Owner, type Replica } from "../../data/replication
 import { PathFilter } from "../../data/watch/mod.ts";
 import { assertDiskAnswers, home, isUnrestored, UNRESTORED_FILE } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
-import { dataPolicy, type DataSettings } from "../../package/mod.ts";
+import { dataPolicy } from "../../package/data_policy/mod.ts";
+import type { DataSettings } from "../../package/mod.ts";
 import type {
   BackupStatus,
   CopyStatus,

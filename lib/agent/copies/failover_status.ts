@@ -1,5 +1,5 @@
 import { isReserved, type Owner } from "../../data/replication/mod.ts";
-import type { PolicyKeys, ReservationCause } from "../../package/mod.ts";
+import type { PolicyKeys, ReservationCause } from "../../package/data_policy/mod.ts";
 import type { FailoverStatus } from "../../service/agent_api/mod.ts";
 
 const REASONS: Record<ReservationCause, (owner: string) => string> = {

@@ -2,7 +2,7 @@
 import { expect, test } from "bun:test";
 import { LEASE_MS, MS, SECOND } from "../../base/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
-import type { PolicyKeys } from "../../package/mod.ts";
+import type { PolicyKeys } from "../../package/data_policy/mod.ts";
 import { World } from "./testing/world.ts";
 
 function withCopies(seed: number, settings: PolicyKeys): World {

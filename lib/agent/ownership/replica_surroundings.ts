@@ -1,5 +1,5 @@
 import type { CopyHint, PlacementView, ReplicaSurroundings } from "../../fleet/core/mod.ts";
-import { dataPolicy, type FutileFailover } from "../../package/mod.ts";
+import { dataPolicy, type FutileFailover } from "../../package/data_policy/mod.ts";
 import type { OwnershipPorts } from "./ports.ts";
 
 /** Returns the copies that the other nodes last reported. */

@@ -3,7 +3,7 @@ import { MS, SECOND } from "../../base/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
 import { isReserved } from "../../data/replication/mod.ts";
-import type { PolicyKeys } from "../../package/mod.ts";
+import type { PolicyKeys } from "../../package/data_policy/mod.ts";
 import { Platter } from "../../data/replication/testing/simulated_disk.ts";
 import { type Mistake, MISTAKES } from "./testing/mistakes.ts";
 import { SERVICE } from "./testing/releases.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../base/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
-import type { PolicyKeys } from "../../package/mod.ts";
+import type { PolicyKeys } from "../../package/data_policy/mod.ts";
 import { Platter } from "../../data/replication/testing/simulated_disk.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";

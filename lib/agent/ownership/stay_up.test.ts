@@ -5,7 +5,7 @@ import { inLongRun, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
 import { isReserved } from "../../data/replication/mod.ts";
-import type { PolicyKeys } from "../../package/mod.ts";
+import type { PolicyKeys } from "../../package/data_policy/mod.ts";
 import { stayUpStorm } from "./testing/fault_storm.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";

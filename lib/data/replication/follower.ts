@@ -1,5 +1,5 @@
 import { CellError, isDiskFull, KeyedMutex, Notifier, toCellError, withReason } from "../../base/mod.ts";
-import { dataPolicy } from "../../package/mod.ts";
+import { dataPolicy } from "../../package/data_policy/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { HEARTBEAT_MS_MAX, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import type { HistoryPoint } from "./owner_record.ts";

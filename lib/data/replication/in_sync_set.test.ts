@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { dataPolicy, type PolicyKeys } from "../../package/mod.ts";
+import { dataPolicy, type PolicyKeys } from "../../package/data_policy/mod.ts";
 import { SLOW_MS } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
 import { firstRecord } from "./owner_record.ts";

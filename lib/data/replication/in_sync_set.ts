@@ -1,4 +1,4 @@
-import type { DataPolicy } from "../../package/mod.ts";
+import type { DataPolicy } from "../../package/data_policy/mod.ts";
 import { type CopyLink, SLOW_MS } from "./copy_link.ts";
 import type { CopyName, OwnerRecord } from "./owner_record.ts";
 

@@ -1,5 +1,5 @@
 import { alignedDelayMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import { dataPolicy } from "../../package/mod.ts";
+import { dataPolicy } from "../../package/data_policy/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";

@@ -1,5 +1,5 @@
 /** The store's record of a service's data, and the rules for who may own it. These functions are pure. */
-import { dataPolicy, type PolicyKeys } from "../../package/mod.ts";
+import { dataPolicy, type PolicyKeys } from "../../package/data_policy/mod.ts";
 
 /** The `OwnerRecord.store` of a takeover that the store has not recorded yet. */
 export const NO_STORE = "";

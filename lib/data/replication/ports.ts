@@ -1,6 +1,6 @@
 import type { Notifier } from "../../base/mod.ts";
 import type { ReplicaSurroundings } from "../../fleet/core/mod.ts";
-import type { PolicyKeys } from "../../package/mod.ts";
+import type { PolicyKeys } from "../../package/data_policy/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { CopyState, HistoryPoint, LostWrites, OwnerRecord, Position, Span, StoredRecord } from "./owner_record.ts";

@@ -1,6 +1,6 @@
 /** The rules for data that is reserved for its owner. `mod.ts` has the order of the transitions. */
 import type { Exemption } from "../../fleet/core/mod.ts";
-import { dataPolicy } from "../../package/mod.ts";
+import { dataPolicy } from "../../package/data_policy/mod.ts";
 import { isReserved, type OwnerRecord, type Reservation, type StoredRecord } from "./owner_record.ts";
 import type { CopyDisk, ReplicaPorts } from "./ports.ts";
 

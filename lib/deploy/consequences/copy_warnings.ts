@@ -1,6 +1,7 @@
 /** Warnings for commands that leave a service with fewer copies of its data than `[cell.data]` asks for. */
 import { counted } from "../../base/mod.ts";
-import { dataPolicy, type DataSettings } from "../../package/mod.ts";
+import { dataPolicy } from "../../package/data_policy/mod.ts";
+import type { DataSettings } from "../../package/mod.ts";
 import type { FleetNode, KeptService } from "../../service/agent_api/mod.ts";
 
 /** The advice for a service that depends on nodes which could not replace its owner. */

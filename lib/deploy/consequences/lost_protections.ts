@@ -1,7 +1,7 @@
 import { parseDurationMs } from "../../base/mod.ts";
 import { CAPSID_DEFAULTS, type CapsidSettings } from "../../host/sandbox/mod.ts";
+import { dataPolicy } from "../../package/data_policy/mod.ts";
 import {
-  dataPolicy,
   defaultDataSettings,
   stricterAddresses,
   stricterCallers,

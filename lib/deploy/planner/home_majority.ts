@@ -1,5 +1,6 @@
 import { nameList } from "../../base/mod.ts";
-import { dataPolicy, type DataSettings, dataSettings } from "../../package/mod.ts";
+import { dataPolicy } from "../../package/data_policy/mod.ts";
+import { type DataSettings, dataSettings } from "../../package/mod.ts";
 import type { NodeExposure } from "../../service/agent_api/mod.ts";
 import { type Context, queryAdvice, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";

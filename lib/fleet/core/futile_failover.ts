@@ -1,4 +1,4 @@
-import type { FutileFailover } from "../../package/mod.ts";
+import type { FutileFailover } from "../../package/data_policy/mod.ts";
 import { isPublicNode } from "./first_data_node.ts";
 import type { MemberNode } from "./fleet_membership.ts";
 

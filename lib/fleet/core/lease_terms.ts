@@ -1,4 +1,4 @@
-import type { DataPolicy, DataSituation, PolicyKeys } from "../../package/mod.ts";
+import type { DataPolicy, DataSituation, PolicyKeys } from "../../package/data_policy/mod.ts";
 
 /** The terms on which a worker runs without a lease, because no other node may take over. */
 export interface Exemption {

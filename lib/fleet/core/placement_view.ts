@@ -1,7 +1,7 @@
 import { copyNodesOf, moveTargetOf } from "./copy_placement.ts";
 import { fits, type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import type { FleetState } from "./fleet_state.ts";
-import type { FutileFailover } from "../../package/mod.ts";
+import type { FutileFailover } from "../../package/data_policy/mod.ts";
 import { futileFailover } from "./futile_failover.ts";
 import { preferredOwnerOf } from "./preferred_owner.ts";
 import type { DesiredState, Plan } from "./service_plan.ts";

@@ -17,7 +17,7 @@ import {
   STAGE_CONDITION,
   STAY_UP_CONDITION,
 } from "../../base/mod.ts";
-import { dataPolicy } from "./data_policy.ts";
+import { dataPolicy } from "../data_policy/mod.ts";
 import { dataSettings, requiresInterception } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { type PackageManifest, PROGRAM_FORMAT, runsOn } from "../format/mod.ts";

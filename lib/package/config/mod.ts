@@ -2,14 +2,6 @@
 export { CELL_KEYS } from "./cell_keys.ts";
 export { SERVICE_NAME } from "./cell_value_types.ts";
 export { parseHosts, SECRET_NAME } from "../../service/http_settings/mod.ts";
-export {
-  type DataPolicy,
-  dataPolicy,
-  type DataSituation,
-  type FutileFailover,
-  type PolicyKeys,
-  type ReservationCause,
-} from "./data_policy.ts";
 export { type DataSettings, dataSettings, defaultDataSettings } from "./data_settings.ts";
 export { IMAGE_HEALTH_CHECK } from "./health_keys.ts";
 export { type ImageDefaults, withImageDefaults } from "./image_defaults.ts";

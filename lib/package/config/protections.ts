@@ -7,7 +7,7 @@ import { CAPSID_DEFAULTS, type CapsidSettings } from "../../host/sandbox/mod.ts"
 import type { WrittenSettings } from "../../host/toml/mod.ts";
 import { DATA_TABLE, type PackageManifest } from "../format/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
-import { dataPolicy } from "./data_policy.ts";
+import { dataPolicy } from "../data_policy/mod.ts";
 import { dataSettings } from "./data_settings.ts";
 import { programSettings } from "./program_settings.ts";
 import { guardBypass } from "./site_settings.ts";

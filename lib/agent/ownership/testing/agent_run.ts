@@ -2,7 +2,7 @@ import { CellError, MS, SECOND } from "../../../base/mod.ts";
 import type { FleetCore } from "../../../fleet/core/mod.ts";
 import { REQUEST_MS_MAX } from "../../../fleet/exactly_one/lease_renewer.ts";
 import { type CopyPeer, Replica, type ReplicaPorts } from "../../../data/replication/mod.ts";
-import type { PolicyKeys } from "../../../package/mod.ts";
+import type { PolicyKeys } from "../../../package/data_policy/mod.ts";
 import { SimulatedDisk } from "../../../data/replication/testing/simulated_disk.ts";
 import { type Copy, Ownership } from "../mod.ts";
 import { withMistake } from "./mistakes.ts";

@@ -2,7 +2,7 @@ import { LEASE_MS_MIN, MS, SECOND, tolerating } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
 import { CURRENT } from "../../../fleet/core/testing/hello_service_fixture.ts";
 import { isReserved } from "../../../data/replication/mod.ts";
-import { dataPolicy } from "../../../package/mod.ts";
+import { dataPolicy } from "../../../package/data_policy/mod.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import type { SimulatedNode } from "./simulated_node.ts";
 import { World, type WorldOptions } from "./world.ts";

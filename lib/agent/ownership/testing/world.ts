@@ -13,7 +13,7 @@ import { LAN, type MembershipOptions } from "../../../cluster/gossip/membership/
 import type { Release } from "../../../fleet/core/mod.ts";
 import { type NodeTraits, wordOf } from "../../../fleet/core/testing/simulated_agent.ts";
 import { SimulatedFleet } from "../../../fleet/core/testing/simulated_fleet.ts";
-import type { PolicyKeys } from "../../../package/mod.ts";
+import type { PolicyKeys } from "../../../package/data_policy/mod.ts";
 import { Invariants } from "./invariants.ts";
 import type { Mistake } from "./mistakes.ts";
 import { type ReleaseKind, SERVICE } from "./releases.ts";

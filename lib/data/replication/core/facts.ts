@@ -1,4 +1,4 @@
-import type { PolicyKeys } from "../../../package/mod.ts";
+import type { PolicyKeys } from "../../../package/data_policy/mod.ts";
 import type { CopyState, OwnerRecord, Reservation } from "../owner_record.ts";
 
 /** Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more. */

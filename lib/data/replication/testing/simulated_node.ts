@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../../base/mod.ts";
-import { dataPolicy } from "../../../package/mod.ts";
+import { dataPolicy } from "../../../package/data_policy/mod.ts";
 import { isSame, type StoredRecord } from "../owner_record.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts } from "../ports.ts";
 import { Replica } from "../replica.ts";

@@ -1,10 +1,12 @@
 /** The one reading of the keys `copies`, `stay_up`, `failover` and `min_copies`. Other code acts on the result. */
-import type { DataSettings } from "./data_settings.ts";
 
 /** The keys of `[cell.data]` from which the policy follows. */
-export type PolicyKeys =
-  & Pick<DataSettings, "copies">
-  & Partial<Pick<DataSettings, "minCopies" | "failover" | "stayUp">>;
+export interface PolicyKeys {
+  readonly copies: number;
+  readonly minCopies?: number | undefined;
+  readonly failover?: "automatic" | "manual" | undefined;
+  readonly stayUp?: boolean | undefined;
+}
 
 /**
  * Why a failover could help no visitor. One of two members has no majority, and visitors arrive only at public nodes.

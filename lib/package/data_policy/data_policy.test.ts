@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { dataPolicy, type DataSituation, type PolicyKeys, type ReservationCause } from "./data_policy.ts";
+import { dataPolicy, type DataSituation, type PolicyKeys, type ReservationCause } from "./mod.ts";
 
 const FUTILE: DataSituation = { futileFailover: "two members" };
 
