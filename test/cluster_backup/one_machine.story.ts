@@ -96,11 +96,6 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     expect([...filesIn(place).keys()]).toEqual([...before.keys()]);
   });
 
-  test("a file with the node's keys lacks the key of the place", async () => {
-    await old.ok(["backup", "--keys", "file"]);
-    expect(readFileSync(join(old.folder, "file"), "latin1")).not.toContain("keys/backup.json");
-  });
-
   test.skipIf(lacksTools("bwrap"))("a drill starts the services, and changes no byte of either place", async () => {
     const before = [filesIn(place), filesIn(`${place}-own`)];
     const other = cluster.node("other");
@@ -113,6 +108,11 @@ describe.skipIf(process.platform !== "linux")("the backup of one machine", () =>
     );
     expect([filesIn(place), filesIn(`${place}-own`)]).toEqual(before);
     expect([...filesIn(other.folder).keys()]).toEqual(["home/node.toml"]);
+  });
+
+  test("a file with the node's keys lacks the key of the place", async () => {
+    await old.ok(["backup", "--keys", "file"]);
+    expect(readFileSync(join(old.folder, "file"), "latin1")).not.toContain("keys/backup.json");
   });
 
   test("a wrong key and a damaged piece of the node each stop a restore with the cause", async () => {
