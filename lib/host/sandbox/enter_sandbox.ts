@@ -4,6 +4,9 @@
  *
  * A normal user first enters the owner of the sandbox's IPC namespace. That user namespace is the outermost one even if
  * the sandbox has taken its IPC from another, so its capabilities open all the others.
+ *
+ * Each namespace is named by its file. With `--target`, nsenter 2.41 enters the target's namespaces before that of
+ * `--user`, which a normal user may not.
  */
 import { closeSync, openSync, statSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
@@ -88,10 +91,10 @@ function openEntry(workerPid: number, filesBefore: number): Entry {
   const others = kinds.filter((kind) => namespaceOf(workerPid, kind) !== namespaceOf("self", kind));
   const workersUsers = namespaceOf(workerPid, "user");
   const user = effectiveUserId() === 0 ? openNamespace(workerPid, "user") : openOwnerOfNamespace(workerPid, "ipc");
-  const options = others.map((kind) => NSENTER_OPTIONS[kind]);
+  const options = others.map((kind) => `${NSENTER_OPTIONS[kind]}=/proc/${workerPid}/ns/${kind}`);
   return {
-    outer: nsenter([`--target=${workerPid}`, `--user=${pathOf(FIRST_FILE + filesBefore)}`, ...options]),
-    inner: namespaceAt(user) === workersUsers ? [] : nsenter(["--target=1", "--user"]),
+    outer: nsenter([`--user=${pathOf(FIRST_FILE + filesBefore)}`, ...options]),
+    inner: namespaceAt(user) === workersUsers ? [] : nsenter(["--user=/proc/1/ns/user"]),
     user,
   };
 }

@@ -85,14 +85,9 @@ export function joinProcesses(
   refuseAmbientCapabilities();
   return {
     command: [
-      ...[
-        "nsenter",
-        `--target=${pid}`,
-        `--user=${realpathSync("/proc/self")}/fd/${owner}`,
-        "--preserve-credentials",
-        "--uts",
-      ],
-      ...hasOwnIpc ? ["--ipc"] : [],
+      // As in `enterSandbox`, each namespace is named by its file.
+      ...["nsenter", `--user=${realpathSync("/proc/self")}/fd/${owner}`, "--preserve-credentials"],
+      ...(hasOwnIpc ? ["uts", "ipc"] : ["uts"]).map((kind) => `--${kind}=/proc/${pid}/ns/${kind}`),
       ...["--", ...bubblewrap, ...SHIELD, "--new-session", "--pidns", namespaces],
       ...hasOwnUsers ? ["--userns2", namespaces] : [],
       // bubblewrap leaves the descriptors of namespaces open in the command, but closes that of `--block-fd`.
