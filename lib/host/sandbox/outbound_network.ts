@@ -25,7 +25,7 @@ const SCRIPT = `slirp=$1 cidr=$2 unshare=$3 sandbox=$4; shift 4
   while read -r key value; do case $key in
     '"child-pid":') pid=\${value%,};;
     start) exec \${unshare:+"$unshare" -m} "$slirp" -c -m 65520 --cidr "$cidr" --disable-host-loopback \\
-      $sandbox --enable-seccomp -e 6 -r 7 "$pid" eth0;;
+      --enable-ipv6 $sandbox --enable-seccomp -e 6 -r 7 "$pid" eth0;;
   esac; done
 ) &
 exec "$@" 9>&4 6<&- 7>&-`;

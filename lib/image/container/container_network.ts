@@ -3,14 +3,20 @@ import type { ListenAddress } from "../../host/home/mod.ts";
 import { connectOutbound, hasOutboundEnded } from "../../host/sandbox/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import {
+  addIpv6Routes,
   addLocalAddress,
   addVisitorRoute,
   allowLowPorts,
   allowPings,
+  configureIpv6ByHand,
   rejectRoute,
 } from "../../host/sys/namespaces/mod.ts";
 
 const OUTBOUND_CHECK_MS = 5 * SECOND;
+/** The IPv6 addresses that slirp4netns expects. They are private, so programs prefer IPv4 where a host has both. */
+const IPV6 = { container: "fd00::100", gateway: "fd00::2", nameServer: "fd00::3" };
+/** The internet, private networks and NAT64. A default route would let a socket that is bound to eth0 reach the machine's ::1. */
+const IPV6_NETWORKS = ["2000::/3", "fc00::/7", "64:ff9b::/47"];
 
 /** The name server of a container in a shared network. Settings for nginx name this address of Docker's. */
 export const NAME_SERVER = "127.0.0.11";
@@ -51,7 +57,9 @@ export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: s
   if (!hasOutbound) return;
   // A socket that is bound to the outbound device would pass these addresses to slirp4netns.
   rejectRoute("127.0.0.0", "255.0.0.0");
+  const hasIpv6 = configureIpv6ByHand();
   if (!connectOutbound()) return log("warn: the image has no outbound network, because slirp4netns did not start");
+  if (hasIpv6) addIpv6Routes("eth0", IPV6.container, IPV6.gateway, IPV6_NETWORKS);
   setInterval(() => {
     if (!hasOutboundEnded()) return;
     log("error: the image has lost its outbound network, because slirp4netns has ended");
@@ -59,9 +67,10 @@ export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: s
   }, OUTBOUND_CHECK_MS).unref();
 }
 
-/** At this address, slirp4netns passes queries on to the machine's name server. */
+/** At this address, slirp4netns passes queries on to the machine's name server. It does so only within one family. */
 export function outboundNameServer(subnet: string): string {
-  return `${subnet}.3`;
+  const servers = [...(textIfReadable("/etc/resolv.conf") ?? "").matchAll(/^nameserver\s+(\S+)/gm)];
+  return servers.length > 0 && servers.every(([, address]) => address!.includes(":")) ? IPV6.nameServer : `${subnet}.3`;
 }
 
 /** The address of the peer with this index. */

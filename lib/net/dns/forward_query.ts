@@ -1,5 +1,5 @@
 import { createSocket } from "node:dgram";
-import { connect } from "node:net";
+import { connect, isIPv6 } from "node:net";
 import { answerWithin, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import type { Forward } from "./dns_server.ts";
@@ -28,7 +28,7 @@ function askOverUdp(
   query: Uint8Array,
   cleanup: DisposableStack,
 ): Promise<Uint8Array | undefined> {
-  const socket = cleanup.adopt(createSocket("udp4"), (one) => one.close());
+  const socket = cleanup.adopt(createSocket(isIPv6(host) ? "udp6" : "udp4"), (one) => one.close());
   return new Promise((resolve) => {
     socket.on("error", () => resolve(undefined)).once("message", resolve);
     socket.connect(port, host, () => socket.send(query));

@@ -2,6 +2,13 @@
 export { remountDevicesReadOnly } from "../confinement/read_only_devices.ts";
 export { bindMount, freezeMounts, makeMountReadOnly, mountKernelFiles, mountOverlay, mountProc } from "./mounts.ts";
 export { namespaceAt, namespaceOf, openAllNamespaces, openNamespace, openOwnerOfNamespace } from "./namespace_files.ts";
-export { addLocalAddress, allowLowPorts, allowPings, rejectRoute } from "./network_setup.ts";
+export {
+  addIpv6Routes,
+  addLocalAddress,
+  allowLowPorts,
+  allowPings,
+  configureIpv6ByHand,
+  rejectRoute,
+} from "./network_setup.ts";
 export { addLocalRoute, addRedirects, originalDestination } from "./redirects.ts";
 export { addVisitorRoute, hasVisitorAddress, VISITOR_ADDRESS, VISITOR_ROUTE_COMMAND } from "./visitor_address.ts";
