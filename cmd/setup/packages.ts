@@ -32,7 +32,7 @@ export const PACKAGE_PROBES = {
     [ ! -e ${APPARMOR_FILE} ] && ! grep -qsE '^[^#]*/bwrap"? .*[{]$' ./* &&
     realpath "$(command -v bwrap || echo /usr/bin/bwrap)"`,
   /** Not empty if a profile denies capabilities to the children of bwrap, and Cell's copy of bwrap is missing or stale. */
-  confinedBwrap: `[ -e /proc/sys/kernel/apparmor_restrict_unprivileged_userns ] &&
+  confinedBwrap: `grep -qsx Y /sys/module/apparmor/parameters/enabled &&
     ! { [ -e ${OWN_BUBBLEWRAP.profileFile} ] && cmp -s "$(command -v bwrap)" ${OWN_BUBBLEWRAP.path}; } &&
     grep -lsE '^[^#]*/bwrap"? .*[{]$' /etc/apparmor.d/* | xargs -r grep -lE '^[^#]*deny +capability *,'`,
 };

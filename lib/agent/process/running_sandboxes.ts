@@ -1,5 +1,5 @@
 /** Finds the running sandboxes of a service with which a new one shares namespaces. */
-import { type SandboxPlan, type StoredSandbox, storedSandboxes } from "../../host/sandbox/mod.ts";
+import { type SandboxPlan, serviceOfPlan, type StoredSandbox, storedSandboxes } from "../../host/sandbox/mod.ts";
 import { type ContainerOrder, findRunningContainer } from "../../image/container/mod.ts";
 import { packagePath } from "../../package/mod.ts";
 import { isRunning } from "./process_scan.ts";
@@ -33,7 +33,7 @@ export function findInstance(task: SandboxPlan, sha256: string): RunningInstance
 export function ipcPartners(plan: SandboxPlan, purpose: "instance" | "task"): StoredSandbox[] {
   if (plan.level !== "bubblewrap" || plan.view !== "own") return [];
   const sandboxes = sandboxesBeside(plan);
-  if (purpose === "instance") return sandboxes.filter(({ spares }) => spares === serviceOf(plan));
+  if (purpose === "instance") return sandboxes.filter(({ spares }) => spares === serviceOfPlan(plan));
   // A sandbox without a worker is a task's, or that of an instance which has only just been started.
   return sandboxes.toSorted((one, other) => Number(one.worker === undefined) - Number(other.worker === undefined));
 }
@@ -41,10 +41,8 @@ export function ipcPartners(plan: SandboxPlan, purpose: "instance" | "task"): St
 /** The stored sandboxes of the same service and kind, the newest first. */
 function sandboxesBeside(own: SandboxPlan): StoredSandbox[] {
   return storedSandboxes()
-    .filter(({ plan }) => serviceOf(plan) === serviceOf(own) && plan.level === own.level && plan.view === own.view)
+    .filter(({ plan }) =>
+      serviceOfPlan(plan) === serviceOfPlan(own) && plan.level === own.level && plan.view === own.view
+    )
     .sort((one, other) => (other.launcher.startTicks ?? 0) - (one.launcher.startTicks ?? 0));
-}
-
-function serviceOf({ instance }: SandboxPlan): string {
-  return instance.split("@")[0]!;
 }

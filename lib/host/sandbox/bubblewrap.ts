@@ -1,6 +1,6 @@
 import { closeSync, existsSync } from "node:fs";
 import { MIB, SECOND } from "../../base/mod.ts";
-import { isHungMountPoint } from "../home/mod.ts";
+import { isHungMountPoint, markSandboxCommand } from "../home/mod.ts";
 import { anonymousFile, effectiveUserId, seccompFilter } from "../sys/mod.ts";
 import { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import { bubblewrapOptions, type BubblewrapSetup } from "./bubblewrap_options.ts";
@@ -10,7 +10,7 @@ import { withSignalsScoped } from "./landlock_confiner.ts";
 import { DEVICES_ONLY, FIRST_FILE } from "./landlock_launcher.ts";
 import { outboundHelper } from "./outbound_network.ts";
 import { systemFiles } from "./system_files.ts";
-import type { Confiner, Launch, SandboxView } from "./sandbox_plan.ts";
+import { type Confiner, type Launch, type SandboxView, serviceOfPlan } from "./sandbox_plan.ts";
 import { sshSettingsOfRoot } from "./ssh_settings.ts";
 import { systemProgram } from "./system_programs.ts";
 
@@ -38,9 +38,11 @@ export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[
       if (view === "machine") return enclose(plan, { ...worker, command: withSignalsScoped(launcher, worker.command) });
       const isBounded = plan.limits.memoryBytes !== undefined && boundsTemporaryFiles();
       const launch = enclose(isBounded ? plan : { ...plan, limits: {} }, worker);
-      // The worker of an image guards the devices itself, which saves the start of a launcher.
-      if (plan.container !== undefined || !guardsDevices(view)) return launch;
-      return { ...launch, command: [...launcher, DEVICES_ONLY, String(launch.files.length), ...launch.command] };
+      // The worker of an image marks its sandbox and guards the devices itself, which saves the start of a launcher.
+      if (plan.container !== undefined) return launch;
+      const guard = guardsDevices(view) ? [...launcher, DEVICES_ONLY, String(launch.files.length)] : [];
+      // Under Ubuntu's AppArmor profile, a worker may not mark bubblewrap's process in its sandbox.
+      return { ...launch, command: [...guard, ...markSandboxCommand(serviceOfPlan(plan)), ...launch.command] };
     },
   };
 }

@@ -65,6 +65,11 @@ export interface SandboxPlan {
   readonly lent?: LentLimits & { readonly runFolder: string; readonly workFolder: string };
 }
 
+/** The service of a plan's instance. */
+export function serviceOfPlan({ instance }: Pick<SandboxPlan, "instance">): string {
+  return instance.split("@")[0]!;
+}
+
 /** The network of the worker itself. That of an image reaches other nodes only through its agent. */
 export function workerNetwork({ network, container }: Pick<SandboxPlan, "network" | "container">): NetworkChoice {
   return network === "all" && container !== undefined ? "cluster" : network;

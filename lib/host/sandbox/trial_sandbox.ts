@@ -2,7 +2,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { orElse } from "../../base/mod.ts";
-import { SANDBOX_VARIABLE } from "../home/mod.ts";
+import { markSandboxed, SANDBOX_VARIABLE } from "../home/mod.ts";
+import { scopeOwnSignals } from "../sys/mod.ts";
 import { homePlaces, isWithin, localPathProblem, resolvedPath } from "./allowed_path_checks.ts";
 import { bubblewrapConfiner } from "./bubblewrap.ts";
 import { CAPSID_DEFAULTS, type CapsidSettings } from "./capsid_settings.ts";
@@ -11,6 +12,16 @@ import { RESOLVER_FOLDERS } from "./dns_resolver_files.ts";
 import { landlockConfiner } from "./landlock_confiner.ts";
 import { systemFiles } from "./system_files.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
+
+/** A trial belongs to no service, so the agent refuses it everything. */
+const NO_SERVICE = "";
+
+/** In a trial: takes the steps with which a worker completes its sandbox, if it has one. */
+export function confineTrial(): void {
+  const level = process.env[SANDBOX_VARIABLE];
+  if (level !== undefined) markSandboxed(NO_SERVICE);
+  if (level === "bubblewrap") scopeOwnSignals();
+}
 
 /** The files that a trial start may access. A trial start checks that a service's npm packages load. */
 export interface TrialFiles {
@@ -94,7 +105,7 @@ export class TrialSandbox {
     const asked = [...settings.read, ...settings.write]
       .filter((path) => localPathProblem({ read: [path], write: [] }) === undefined).map((path) => resolve(path));
     return {
-      instance: "trial",
+      instance: NO_SERVICE,
       level,
       view,
       hidden,

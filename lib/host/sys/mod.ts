@@ -94,7 +94,13 @@ export { identityOf, type ProcessEntry, processEntry, type ProcessIdentity } fro
 export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/process_list.ts";
 export { redirect } from "./files/redirect_descriptor.ts";
 export { type Credentials, hasPeerEnded, peerCredentials } from "./sockets/peer_credentials.ts";
-export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./confinement/sandbox_mark.ts";
+export {
+  carriesSandboxMark,
+  isMarkedAsSandboxed,
+  markAsSandboxed,
+  markingCommand,
+  sandboxMarkOf,
+} from "./confinement/sandbox_mark.ts";
 export { flushDriveCache, syncFile, syncFileSystem, syncPath } from "./files/sync_path.ts";
 export { isDevFdDup, positionOf, rereadableFile } from "./files/rereadable_file.ts";
 export * from "./memory/available_memory.ts";

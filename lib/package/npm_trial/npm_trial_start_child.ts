@@ -3,19 +3,13 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { setRuntimeOptions } from "../../service/mod.ts";
 import { type Refusal, refuseForeignCode } from "../../host/file_trust/mod.ts";
-import { markSandboxed, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
-import { scopeOwnSignals } from "../../host/sys/mod.ts";
+import { confineTrial } from "../../host/sandbox/mod.ts";
 
 /**
  * The argument of `cell __trial`, the command that test-loads npm packages, that makes it start a sandbox: it calls
  * `launchConfined` with the remaining arguments.
  */
 export const TRIAL_LAUNCHER = "confine";
-/**
- * The service name of the sandboxed process that test-loads npm packages. No real service has it, so the agent and the
- * services grant that process no identity.
- */
-const NO_SERVICE = "";
 
 /** An import of an npm package by one of the user's files. */
 export interface TrialImport {
@@ -70,9 +64,7 @@ const CERTAIN =
  */
 export async function runTrial(folder: string, sdk: object): Promise<void> {
   const { source, imports, refusals } = JSON.parse(readFileSync(join(folder, "orders.json"), "utf8")) as TrialOrders;
-  const level = process.env[SANDBOX_VARIABLE];
-  if (level !== undefined) markSandboxed(NO_SERVICE);
-  if (level === "bubblewrap") scopeOwnSignals();
+  confineTrial();
   setRuntimeOptions({});
   await refuseForeignCode(source, refusals);
   Bun.plugin({

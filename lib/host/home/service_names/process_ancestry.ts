@@ -4,6 +4,7 @@ import { ANYONE, COMMAND_SERVICE, orElse } from "../../../base/mod.ts";
 import {
   inheritedMark,
   markAsSandboxed,
+  markingCommand,
   markWithDescendants,
   namesIfReadable,
   processEntry,
@@ -37,6 +38,11 @@ export function markDescendants(service: string): void {
 /** Like `markDescendants`, for a worker in a sandbox: no process below it can drop or change this mark. */
 export function markSandboxed(service: string): void {
   markAsSandboxed(markOfService(service));
+}
+
+/** The words that start a sandbox with the mark of `markSandboxed`, so that its first process has it too. */
+export function markSandboxCommand(service: string): string[] {
+  return markingCommand(markOfService(service));
 }
 
 /**

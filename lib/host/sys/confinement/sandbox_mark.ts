@@ -41,7 +41,8 @@ export function markAsSandboxed(mark: bigint): void {
   );
   const lower = (pid: number, resource: number, value: bigint): boolean =>
     prlimit(pid, resource, BigUint64Array.of(value, value), null) === 0;
-  // Also mark the init process of the pid namespace, because a worker can write into its memory.
+  // Also mark the init process of the pid namespace, because a worker can write into its memory. AppArmor may
+  // refuse that, which is harmless if `markingCommand` has started the sandbox.
   const pids = process.ppid === 1 && textIfReadable("/proc/1/comm") === "bwrap\n" ? [0, 1] : [0];
   for (const pid of pids) {
     // A resource limit that is already below the wanted value keeps its value, so the mark is not stored. The process
@@ -52,6 +53,17 @@ export function markAsSandboxed(mark: bigint): void {
     if (limitsOf(pid === 0 ? "self" : pid)?.counter === undefined) throw error;
   }
   hasMarked = true;
+}
+
+/**
+ * Returns the words that start a program with the mark of `markAsSandboxed`. There are none without util-linux's
+ * prlimit, or if this process has lowered the two limits, since prlimit would fail to raise them.
+ */
+export function markingCommand(mark: bigint): string[] {
+  const prlimit = Bun.which("prlimit");
+  const own = limitsOf("self");
+  if (prlimit === null || (own?.mark ?? own?.counter) !== undefined) return [];
+  return [prlimit, `--locks=${mark}`, `--rss=${SUM - mark}`, "--"];
 }
 
 /** Whether this process has called `markAsSandboxed`. */
