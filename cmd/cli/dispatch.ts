@@ -11,6 +11,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __complete: () => import("./completions/complete.ts"),
   __confine: () => import("../hidden/confine.ts"),
   __container: () => import("../hidden/container.ts"),
+  __service: () => import("../hidden/service.ts"),
   __expand: () => import("../hidden/expand.ts"),
   __host: () => import("../hidden/open_host.ts"),
   __image: () => import("../hidden/image.ts"),

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { type Delegation, delegationOf, type DelegationProblem } from "../host/sandbox/mod.ts";
-import { home, NUCLEUS, ownerOf } from "../host/home/mod.ts";
+import { home } from "../host/home/mod.ts";
+import { agentPid } from "./agent_pid.ts";
 import { type CheckResult, ok, warn } from "./check.ts";
 import { instanceSandboxes } from "../service/inspect/mod.ts";
 
@@ -59,7 +60,7 @@ function causeOf(
 
 /** Reads the facts that decide what enforces `memory`, `cpu` and `processes` in `[cell.capsid]`. */
 export function limitFacts(): LimitFacts {
-  const agent = ownerOf({ service: NUCLEUS, number: undefined })?.pid;
+  const agent = agentPid();
   const limits = instanceSandboxes().flatMap((sandbox) => [sandbox.memoryBytes, sandbox.cpuShare, sandbox.processes]);
   return {
     platform: process.platform,

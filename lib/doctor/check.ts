@@ -13,11 +13,15 @@ export interface CheckResult {
 /** Returns the command that runs this program with a subcommand. */
 export type SelfCommand = (name: string) => readonly string[];
 
-/** One diagnostic check of the machine. Without `selfCommand`, it leaves out the steps that need a child of this program. */
-export type Check = (selfCommand?: SelfCommand) => CheckResult | Promise<CheckResult>;
+/** One diagnostic check of the machine. */
+export type Check = (selfCommand: SelfCommand) => CheckResult | Promise<CheckResult>;
 
 /** Checks by the names that `cell doctor` prints, in the order in which they run. */
 export type Checks = Readonly<Record<string, Check>>;
+
+/** The advice after a trial in a sandbox has failed. */
+export const TRIAL_REMEDY =
+  "A security module or an outer container may forbid this step: see `sudo dmesg`, and allow it for bwrap";
 
 /** A result that nothing has to be done about. */
 export function ok(found: string): CheckResult {

@@ -6,6 +6,9 @@ import { examineMachine } from "./mod.ts";
 import { takeSnapshot } from "../service/inspect/mod.ts";
 import { usageOf } from "../service/inspect/service_processes.ts";
 
+const MAIN = join(import.meta.dir, "../../main.ts");
+const examine = () => Array.fromAsync(examineMachine({}, (name) => [process.execPath, MAIN, name]));
+
 let folder: string;
 let home: string | undefined;
 beforeEach(() => {
@@ -20,7 +23,7 @@ afterEach(() => {
 });
 
 test("every check ends with a finding, and one that is not ok says what to do", async () => {
-  const findings = await Array.fromAsync(examineMachine());
+  const findings = await examine();
   expect(findings.length).toBeGreaterThan(10);
   for (const { name, status, advice } of findings) expect(status === "ok" || advice !== undefined, name).toBe(true);
   expect(findings.find(({ name }) => name === "unix sockets")).toMatchObject({ status: "ok" });
@@ -30,7 +33,7 @@ test("every check ends with a finding, and one that is not ok says what to do", 
 
 test("a check that cannot be made is a failure with its reason, and the others are made", async () => {
   writeFileSync(join(folder, "run"), "");
-  const findings = await Array.fromAsync(examineMachine());
+  const findings = await examine();
   const sockets = findings.find(({ name }) => name === "unix sockets");
   expect(sockets).toMatchObject({ status: "fail" });
   expect(sockets!.found).toContain(join(folder, "run"));
@@ -41,7 +44,7 @@ test.skipIf(process.getuid?.() !== 0)(
   "a home that is another user's is one failure, not one of each check",
   async () => {
     chownSync(folder, 65534, 65534);
-    const findings = await Array.fromAsync(examineMachine());
+    const findings = await examine();
     expect(findings.filter(({ status }) => status === "fail").map(({ name }) => name)).toEqual(["home"]);
     expect(findings.find(({ name }) => name === "nucleus")).toMatchObject({ status: "warn" });
   },
@@ -53,7 +56,7 @@ test("sockets that crashed processes left behind are removed and reported", asyn
   const listener = Bun.listen({ unix: join(run, "gone.sock"), socket: { data() {} } });
   writeFileSync(join(run, "gone.lock"), "1\n");
   try {
-    const findings = await Array.fromAsync(examineMachine());
+    const findings = await examine();
     expect(findings.find(({ name }) => name === "stale sockets")!.found).toContain("gone.sock");
     expect((await takeSnapshot()).processes).toEqual([]);
   } finally {

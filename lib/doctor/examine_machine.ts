@@ -5,6 +5,7 @@ import { type Check, type CheckResult, type Checks, fail, type SelfCommand, warn
 import { home, nodeFile } from "../host/home/mod.ts";
 import { tightestMemory } from "../host/sys/mod.ts";
 import { checkAgent, examineNodeFile, examineState } from "./agent_check.ts";
+import { limitedPid } from "./agent_pid.ts";
 import { examineLimits, limitFacts } from "./cgroup_limits_check.ts";
 import { examineClock } from "./clock_check.ts";
 import { checkDevices } from "./devices_check.ts";
@@ -24,7 +25,7 @@ import { examineLinger, userManager } from "./systemd_linger_check.ts";
 const CHECKS: Checks = {
   kernel: () => examineKernel(type(), release()),
   cores: checkCores,
-  memory: () => examineMemory(tightestMemory(), totalmem()),
+  memory: () => examineMemory(tightestMemory(limitedPid()), totalmem()),
   "file descriptors": checkFileDescriptors,
   processes: checkProcesses,
   clock: () => examineClock(Date.now()),
@@ -58,14 +59,16 @@ const CHECKS: Checks = {
 };
 /** The timeout of one check. A check that exceeds it fails. */
 const CHECK_TIMEOUT_MS = 10 * SECOND;
+/** These checks start several programs, which takes long on a small board. Each start has a time limit of its own. */
+const TRIALS: readonly Check[] = [checkSandbox, checkImages];
 
 /**
  * Runs every check, then the `further` ones. A check that throws or hangs fails. If the home is unusable, a check that
  * throws only warns that it was not made.
  */
 export async function* examineMachine(
-  further: Checks = {},
-  selfCommand?: SelfCommand,
+  further: Checks,
+  selfCommand: SelfCommand,
 ): AsyncGenerator<CheckResult & { name: string }, void, void> {
   let hasHome = true;
   for (const [name, check] of Object.entries({ ...CHECKS, ...further })) {
@@ -75,10 +78,11 @@ export async function* examineMachine(
   }
 }
 
-async function runCheck(check: Check, hasHome: boolean, selfCommand?: SelfCommand): Promise<CheckResult> {
+async function runCheck(check: Check, hasHome: boolean, selfCommand: SelfCommand): Promise<CheckResult> {
   const late = (): CheckResult =>
     fail(`no answer within ${CHECK_TIMEOUT_MS / SECOND} s`, "look for a process or a disk that hangs");
   try {
+    if (TRIALS.includes(check)) return await check(selfCommand);
     return await answerWithin(Promise.resolve(check(selfCommand)), CHECK_TIMEOUT_MS, late);
   } catch (error) {
     if (!hasHome) return warn("not checked: the home cannot be used", 'see "home" above');

@@ -1,28 +1,34 @@
 import { readFileSync } from "node:fs";
 import { toCellError } from "../base/mod.ts";
-import { appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP, systemProgram } from "../host/sandbox/mod.ts";
+import {
+  appArmorProfile,
+  canEnterSandboxes,
+  copyBubblewrapCommand,
+  installCommand,
+  OWN_BUBBLEWRAP,
+  systemProgram,
+} from "../host/sandbox/mod.ts";
 import { imageProblem, isBubblewrapConfined, outboundProblem, trialContainerProblem } from "../image/container/mod.ts";
-import { type CheckResult, ok, type SelfCommand, warn } from "./check.ts";
+import { type CheckResult, ok, type SelfCommand, TRIAL_REMEDY, warn } from "./check.ts";
 
 const UNFIT = "this machine cannot run container images";
-const USUAL_REMEDY =
-  "A security module or an outer container may forbid this step: see `sudo dmesg`, and allow it for bwrap";
 
 /** Whether this machine runs container images, and gives them an outbound network. */
-export function checkImages(selfCommand?: SelfCommand): CheckResult {
+export async function checkImages(selfCommand: SelfCommand): Promise<CheckResult> {
   if (process.platform !== "linux") return ok("they run only on Linux; a deploy to a server works from here");
   try {
     const known = imageProblem();
-    const problem = known ?? (selfCommand && trialContainerProblem(selfCommand("__container")));
-    if (problem !== undefined && isBubblewrapConfined()) return warn(UNFIT, appArmorAdvice());
-    if (problem !== undefined) return warn(UNFIT, known ?? `${problem}\n${USUAL_REMEDY}`);
+    if (known !== undefined) return warn(UNFIT, isBubblewrapConfined() ? appArmorAdvice() : known);
+    const problem = await trialContainerProblem(selfCommand("__container"));
+    if (problem !== undefined) return warn(`tried a container: ${problem}`, TRIAL_REMEDY);
   } catch (error) {
     // Services without an image may still work, so this is no failure.
     return warn("not checked", toCellError(error).message);
   }
   const lack = outboundProblem();
   if (lack !== undefined) return warn("container images have no outbound network", lack);
-  return staleCopyFinding() ?? ok("bubblewrap, overlayfs and slirp4netns");
+  if (!canEnterSandboxes()) return warn("`cell exec` cannot enter a container", installCommand("util-linux"));
+  return staleCopyFinding() ?? ok("bubblewrap, overlayfs and slirp4netns; started a container, and entered it");
 }
 
 function appArmorAdvice(): string {

@@ -7,3 +7,4 @@
  */
 export { type CheckResult, type Checks, type CheckStatus, ok, warn } from "./check.ts";
 export { examineMachine } from "./examine_machine.ts";
+export { runTrialService } from "./trial_service.ts";

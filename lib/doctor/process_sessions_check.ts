@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { orElse } from "../base/mod.ts";
+import { limitedPid } from "./agent_pid.ts";
 import { plainBunSpawnOptions } from "./plain_bun_spawn_options.ts";
 import { type CheckResult, fail, ok, warn } from "./check.ts";
 import { controlGroups, type ProcessEntry, processEntry } from "../host/sys/mod.ts";
@@ -24,10 +25,11 @@ export async function checkSessions(): Promise<CheckResult> {
   }
 }
 
-/** How many processes this user may have. */
+/** How many processes the agent may start. */
 export function checkProcesses(): CheckResult {
   const unknown = ok("the kernel does not tell; `ulimit -u` does");
-  return orElse(() => examineProcesses(readFileSync("/proc/self/limits", "utf8"), readPidsMax()), unknown);
+  const pid = limitedPid();
+  return orElse(() => examineProcesses(readFileSync(`/proc/${pid}/limits`, "utf8"), readPidsMax(pid)), unknown);
 }
 
 /** Returns the finding on a detached child's session. `entry` is undefined if the kernel does not show it. */
@@ -55,9 +57,9 @@ function isTooFew(limit: string): boolean {
   return /^\d+$/.test(limit) && Number(limit) < PROCESSES_MIN;
 }
 
-/** The smallest limit of the control groups that this process is in. */
-function readPidsMax(): string | undefined {
-  const limits = controlGroups("pids").flatMap(({ read }) => read("pids.max") ?? []);
+/** The smallest limit of the control groups that a process is in. */
+function readPidsMax(pid: number): string | undefined {
+  const limits = controlGroups("pids", "/", pid).flatMap(({ read }) => read("pids.max") ?? []);
   const numbers = limits.filter((limit) => limit !== "max").map(Number);
   return numbers.length === 0 ? limits[0] : String(Math.min(...numbers));
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { MIB, orElse } from "../base/mod.ts";
+import { limitedPid } from "./agent_pid.ts";
 import { type CheckResult, ok, warn } from "./check.ts";
 import { headroomIn, type Memory } from "../host/sys/mod.ts";
 
@@ -33,7 +34,7 @@ export function examineMemory(memory: Memory, machineBytes: number): CheckResult
 /** Checks that the limit on open files allows a server's maximum number of connections. */
 export function checkFileDescriptors(): CheckResult {
   const unknown = ok("the kernel does not tell; `ulimit -n` does");
-  return orElse(() => examineFileDescriptors(readFileSync("/proc/self/limits", "utf8")), unknown);
+  return orElse(() => examineFileDescriptors(readFileSync(`/proc/${limitedPid()}/limits`, "utf8")), unknown);
 }
 
 /** The finding for a process with these /proc/PID/limits. */
@@ -41,5 +42,8 @@ export function examineFileDescriptors(limits: string): CheckResult {
   const [, soft = "", hard = ""] = /^Max open files\s+(\S+)\s+(\S+)/m.exec(limits) ?? [];
   const found = `${soft} (hard limit ${hard})`;
   if (soft === "unlimited" || Number(soft) >= FILE_DESCRIPTORS_MIN) return ok(found);
-  return warn(found, `\`ulimit -n ${FILE_DESCRIPTORS_MIN}\` before \`cell run\`, or a service refuses callers early`);
+  return warn(
+    found,
+    `\`ulimit -n ${FILE_DESCRIPTORS_MIN}\` before \`cell up\` or \`cell run\`, or a service refuses callers early`,
+  );
 }

@@ -4,6 +4,7 @@ import { stateFile } from "../host/home/mod.ts";
 import {
   APPARMOR_FILE,
   appArmorProfile,
+  canEnterSandboxes,
   deviceGap,
   installCommand,
   landlockGaps,
@@ -15,7 +16,8 @@ import {
 } from "../host/sandbox/mod.ts";
 import { isLandlockSwitchedOff, landlockAbi, textIfReadable } from "../host/sys/mod.ts";
 import { roleOf } from "../package/mod.ts";
-import { type CheckResult, ok, warn } from "./check.ts";
+import { type CheckResult, ok, type SelfCommand, TRIAL_REMEDY, warn } from "./check.ts";
+import { trialServiceProblem } from "./trial_service.ts";
 
 /** The facts that decide which sandbox a machine has. */
 export interface SandboxFacts {
@@ -48,12 +50,25 @@ const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_
 const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"];
 
 /** The sandbox that deployed services get, and how to get a better one. */
-export async function checkSandbox(): Promise<CheckResult> {
-  const finding = examineSandbox(sandboxFacts());
+export async function checkSandbox(selfCommand: SelfCommand): Promise<CheckResult> {
+  const finding = await withTrial(examineSandbox(sandboxFacts()), selfCommand);
   const older = await servicesOlderThanSandbox();
   if (older.length === 0 || process.platform !== "linux") return finding;
   const found = `${finding.found}; none for ${older.join(", ")}, deployed before Cell had one`;
   return warn(found, [finding.advice ?? [], SANDBOX_OPT_IN].flat().join("\n"));
+}
+
+/** Adds the result of a service's start. A sandbox that bubblewrap can make may still stop every worker. */
+async function withTrial(finding: CheckResult, selfCommand: SelfCommand): Promise<CheckResult> {
+  if (process.platform !== "linux") return finding;
+  const problem = await trialServiceProblem(selfCommand);
+  if (problem !== undefined) {
+    return warn(`${finding.found}; tried a service: ${problem}`, finding.advice ?? TRIAL_REMEDY);
+  }
+  if (finding.status !== "ok") return finding;
+  return canEnterSandboxes()
+    ? ok(`${finding.found}; started a service, and entered it`)
+    : warn(`${finding.found}; \`cell exec\` cannot enter a service without nsenter`, installCommand("util-linux"));
 }
 
 /** Returns the finding on the strongest sandbox that the machine supports. */

@@ -1,7 +1,7 @@
 /** Tests an image's variables, the deploy's warnings, and the container of `cell doctor`. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { chmodSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { lacksTools, skipsWithout } from "../../lib/base/testing/mod.ts";
 import { canMount } from "../../lib/host/sys/mod.ts";
 import { NodeMachine } from "../agent/harness/mod.ts";
@@ -60,11 +60,16 @@ describe.skipIf(isSkipped)("an image", () => {
     expect(await sh("db", "ls /tmp")).toBe("go\n");
   });
 
-  test("is what doctor starts, so it finds a step that fails only there", async () => {
-    expect((await machine.cell(["doctor"])).stdout).not.toContain("cannot run container images");
-    const script = `case "$*" in *--hostname*) echo no host name >&2; exit 1; esac; exec ${Bun.which("bwrap")} "$@"`;
-    chmodSync(machine.write("bin/bwrap", `#!/bin/sh\n${script}`), 0o755);
-    const command = ["env", `PATH=${machine.folder}/bin:${process.env["PATH"]}`, machine.binary];
-    expect((await machine.cell(["doctor"], { command })).stdout).toMatch(/cannot run container images\n.*no host name/);
+  test.each([
+    ["bwrap", "*--hostname*", /warn +images +tried a container: the start fails .*refused/],
+    ["bwrap", "*__service*", /warn +sandbox .*tried a service: the start fails .*refused/],
+    ["nsenter", "*", /warn +sandbox .*cannot enter it .*refused[^]*warn +images .*cannot enter it .*refused/],
+  ])("is what doctor starts and enters, so it finds a %s that refuses %s", async (program, words, finding) => {
+    expect((await machine.cell(["doctor"])).stdout).toMatch(/ok +sandbox .*entered it[^]*ok +images .*entered it/);
+    const script = `case "$*" in ${words}) echo refused >&2; exit 1; esac; exec ${Bun.which(program)} "$@"`;
+    const folder = join(machine.folder, `${program}-${words.length}`);
+    chmodSync(machine.write(join(basename(folder), program), `#!/bin/sh\n${script}`), 0o755);
+    const command = ["env", `PATH=${folder}:${process.env["PATH"]}`, machine.binary];
+    expect((await machine.cell(["doctor"], { command })).stdout).toMatch(finding);
   });
 });

@@ -44,6 +44,7 @@ export {
   type Launch,
   type SandboxPlan,
   type SandboxView,
+  serviceOfPlan,
   workerNetwork,
 } from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
@@ -53,7 +54,8 @@ export { bubblewrapConfiner, SIZE_TRIAL, tryBubblewrap } from "./bubblewrap.ts";
 export { canEnterSandboxes, enterSandbox, enterSandboxConfined, hasOwnBinary, shareIpc } from "./enter_sandbox.ts";
 export { APPARMOR_FILE, appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP } from "./apparmor_profile.ts";
 export { deviceGap } from "./device_guard.ts";
-export { TrialSandbox } from "./trial_sandbox.ts";
+export { confineTrial, TrialSandbox } from "./trial_sandbox.ts";
+export { holdTrial, tryWorker } from "./try_worker.ts";
 export {
   assertSandboxed,
   chooseSandbox,
@@ -72,6 +74,7 @@ export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export * from "./running_sandbox_records.ts";
 export { discardTree, removeTree } from "./remove_tree.ts";
 export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
+export { systemFiles } from "./system_files.ts";
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
 export { followPath, homePlaces, homeProblem, isWithin, resolvedPath } from "./allowed_path_checks.ts";
 export * from "./host_path_rules.ts";

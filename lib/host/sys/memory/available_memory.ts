@@ -41,11 +41,11 @@ export interface Memory {
 }
 
 /**
- * Returns the memory figures that constrain this process most: the machine's, or those of its container or systemd
+ * Returns the memory figures that constrain this process, or that with `pid`, most: the machine's, or those of its container or systemd
  * unit.
  */
-export function tightestMemory(): Memory {
-  return tightestOf(machineMemory(), memoryLimits());
+export function tightestMemory(pid?: number): Memory {
+  return tightestOf(machineMemory(), memoryLimits("/", pid));
 }
 
 /** Returns whichever of the machine and its limits has the least headroom. */
@@ -67,9 +67,9 @@ export function machineMemory(root = "/"): Memory {
   return { bytes, availableBytes: meminfo(root, "MemAvailable") ?? bytes, swapBytes: freeSwap(root), isLimited: false };
 }
 
-/** Returns the memory figures of each of this process's control groups that has a limit. */
-export function memoryLimits(root?: string): Memory[] {
-  return controlGroups("memory", root).flatMap(({ version, read }) => {
+/** Returns the memory figures of each of a process's control groups that has a limit. */
+export function memoryLimits(root?: string, pid?: number): Memory[] {
+  return controlGroups("memory", root, pid).flatMap(({ version, read }) => {
     const files = MEMORY_FILES[version];
     const bytes = Number(read(files.limit) ?? NaN);
     // Version 2 says "max" where there is no limit, version 1 a number that no machine has.

@@ -4,7 +4,7 @@ import { textIfReadable } from "../files/read_if_readable.ts";
 /** A cgroup controller. */
 export type Controller = "memory" | "pids";
 
-/** A control group that this process is in, directly or through another one. */
+/** A control group that a process is in, directly or through another one. */
 export interface ControlGroup {
   /** The cgroup version. Version 1 has a hierarchy for each controller, and version 2 has one for all (cgroups(7)). */
   readonly version: 1 | 2;
@@ -13,12 +13,12 @@ export interface ControlGroup {
 }
 
 /**
- * Returns the control groups whose `controller` limits apply to this process: its own group and its visible ancestors.
+ * Returns the control groups whose `controller` limits apply to a process: its own group and its visible ancestors.
  * In a container, the reported path may exist only on the host; the container's limits are then in the root group.
  * `root` is the folder that contains /proc and /sys.
  */
-export function controlGroups(controller: Controller, root = "/"): ControlGroup[] {
-  const lines = (textIfReadable(join(root, "proc/self/cgroup")) ?? "").split("\n").map((line) =>
+export function controlGroups(controller: Controller, root = "/", pid: number | "self" = "self"): ControlGroup[] {
+  const lines = (textIfReadable(join(root, `proc/${pid}/cgroup`)) ?? "").split("\n").map((line) =>
     /^\d+:([^:]*):(.*)$/.exec(line)
   );
   return lines.flatMap((match) => {

@@ -1,0 +1,14 @@
+import { NUCLEUS, ownerOf } from "../host/home/mod.ts";
+
+/** The pid of this home's agent; undefined if none runs. */
+export function agentPid(): number | undefined {
+  return ownerOf({ service: NUCLEUS, number: undefined })?.pid;
+}
+
+/**
+ * The process whose limits the services inherit: the agent, or else this command, as `cell up` would pass them on. An ssh
+ * session has other limits than the agent's unit.
+ */
+export function limitedPid(): number {
+  return agentPid() ?? process.pid;
+}
