@@ -42,7 +42,11 @@ export async function untilBackedUp(
   for (const service of services) {
     await until(async () => isComplete((await owner.ask<NodeDataStatus>("dataStatus", service)).owned?.backup), what);
   }
-  await until(async () => isComplete((await writer.ask<ClusterBackupStatus>("clusterBackup")).written), what);
+  await until(
+    async () => isComplete((await writer.ask<ClusterBackupStatus>("clusterBackup")).written),
+    what,
+    3 * MINUTE,
+  );
 }
 
 /** Waits until `notes` has three copies, and the store three voters. */

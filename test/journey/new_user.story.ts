@@ -100,13 +100,12 @@ async function rebootEach(stage: YearStage, clients: readonly Client[]): Promise
 async function restoreVps(stage: YearStage, key: string): Promise<RestoreReport> {
   stage.vps = await stage.install("vps", "vps");
   await stage.laptop.type("cell setup root@vps --public");
-  await stage.laptop.type(PLACE_PHOTO);
   const restore = `CELL_BACKUP_KEY=${key} cell restore ${stage.backupFolder} --yes --json`;
   const { exit, stdout, stderr } = await stage.laptop.run(`ssh root@vps ${restore}`);
   console.log(stderr);
   expect(exit).toBe(0);
   const report: RestoreReport = JSON.parse(stdout);
-  expect(report.uncovered).toContain(`the host folder ${PHOTOS} of web`);
+  expect(report.uncovered).toEqual([]);
   const takeovers = report.left.flatMap((step) => /^If \S+ still waits .*: (cell .*)/.exec(step)?.[1] ?? []);
   for (const line of takeovers) console.log(await follow(stage, `${line} --yes`));
   return report;
