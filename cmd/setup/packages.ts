@@ -1,6 +1,12 @@
 /** The steps that give a new machine a sandbox and container images. Setup goes on if they fail. */
 import { shellText, toCellError } from "../../lib/base/mod.ts";
-import { APPARMOR_FILE, appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP } from "../../lib/host/sandbox/mod.ts";
+import {
+  APPARMOR_FILE,
+  appArmorProfile,
+  copyBubblewrapCommand,
+  OWN_BUBBLEWRAP,
+  ownBubblewrapProfile,
+} from "../../lib/host/sandbox/mod.ts";
 import { type HostShell } from "./host_shell.ts";
 import { AGENT_USER, UNIT } from "../remote/setup_layout.ts";
 
@@ -71,12 +77,12 @@ export function planPackages(facts: PackageFacts): OptionalStep[] {
 export function planLateSteps(facts: PackageFacts): OptionalStep[] {
   const staysWithout = facts.missingPackages.includes(PACKAGES.bwrap) && planPackages(facts).length === 0;
   if (!facts.confinedBwrap || staysWithout) return [];
-  const { path, profileName, profileFile } = OWN_BUBBLEWRAP;
+  const { path, profileFile } = OWN_BUBBLEWRAP;
   return [{
     title: `copy bubblewrap to ${path}, with the AppArmor profile ${profileFile}, so that images run`,
     // Load the profile first: without it, the copy cannot create a sandbox.
     script: `original=$(command -v bwrap) || { echo "bubblewrap is not installed" >&2; exit 1; }
-printf '%s\\n' ${appArmorProfile(path, profileName).map((line) => shellText(line, "sh")).join(" ")} > ${profileFile}
+printf '%s\\n' ${ownBubblewrapProfile().map((line) => shellText(line, "sh")).join(" ")} > ${profileFile}
 apparmor_parser -r ${profileFile} || { rm -f ${profileFile} ${path}; exit 1; }
 ${copyBubblewrapCommand('"$original"', `"$(id -g ${AGENT_USER})"`)}`,
     remedy: "Follow the line `images` of `cell doctor`",

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { toCellError } from "../base/mod.ts";
 import {
-  appArmorProfile,
   canEnterSandboxes,
   copyBubblewrapCommand,
   installCommand,
   OWN_BUBBLEWRAP,
+  ownBubblewrapProfile,
   systemProgram,
 } from "../host/sandbox/mod.ts";
 import { imageProblem, isBubblewrapConfined, outboundProblem, trialContainerProblem } from "../image/container/mod.ts";
@@ -32,11 +32,11 @@ export async function checkImages(selfCommand: SelfCommand): Promise<CheckResult
 }
 
 function appArmorAdvice(): string {
-  const { path, profileName, profileFile, ubuntuFile } = OWN_BUBBLEWRAP;
+  const { profileFile, ubuntuFile } = OWN_BUBBLEWRAP;
   return [
     `${ubuntuFile} denies the capabilities that images need. Run \`cell setup\` again if it installed this node.`,
     `Otherwise give Cell a copy of bubblewrap with this ${profileFile}:`,
-    ...appArmorProfile(path, profileName).map((line) => `  ${line}`),
+    ...ownBubblewrapProfile().map((line) => `  ${line}`),
     `Load it by \`sudo apparmor_parser -r ${profileFile}\`, then ${copyAdvice(systemProgram("bwrap")!)}`,
   ].join("\n");
 }

@@ -25,12 +25,22 @@ export function copyBubblewrapCommand(original: string, group: string): string {
  * The lines of an AppArmor profile that allows user namespaces for the program `bwrap` alone. The sysctl would allow them
  * for every program.
  */
-export function appArmorProfile(bwrap: string, name = "bwrap"): string[] {
-  return [
-    "abi <abi/4.0>,",
-    "include <tunables/global>",
-    `profile ${name} "${bwrap}" flags=(unconfined) {`,
-    "  userns,",
-    "}",
-  ];
+export function appArmorProfile(bwrap: string): string[] {
+  return profile(`bwrap "${bwrap}" flags=(unconfined)`, ["userns,"]);
+}
+
+/**
+ * The lines of the profile for `OWN_BUBBLEWRAP`. It allows everything, and every program inherits it. With the flag
+ * `unconfined`, the machine's profile for a path such as /usr/sbin/mosquitto would attach to that program in an image.
+ */
+export function ownBubblewrapProfile(): string[] {
+  return profile(`${OWN_BUBBLEWRAP.profileName} "${OWN_BUBBLEWRAP.path}" flags=(attach_disconnected,mediate_deleted)`, [
+    "capability, network, unix, dbus, signal, ptrace, mqueue, io_uring,",
+    "userns, mount, umount, pivot_root,",
+    "/{,**} rwlkmix,",
+  ]);
+}
+
+function profile(head: string, rules: readonly string[]): string[] {
+  return ["abi <abi/4.0>,", "include <tunables/global>", `profile ${head} {`, ...rules.map((rule) => `  ${rule}`), "}"];
 }

@@ -52,7 +52,13 @@ export { FIRST_FILE, launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, SIZE_TRIAL, tryBubblewrap } from "./bubblewrap.ts";
 export { canEnterSandboxes, enterSandbox, enterSandboxConfined, hasOwnBinary, shareIpc } from "./enter_sandbox.ts";
-export { APPARMOR_FILE, appArmorProfile, copyBubblewrapCommand, OWN_BUBBLEWRAP } from "./apparmor_profile.ts";
+export {
+  APPARMOR_FILE,
+  appArmorProfile,
+  copyBubblewrapCommand,
+  OWN_BUBBLEWRAP,
+  ownBubblewrapProfile,
+} from "./apparmor_profile.ts";
 export { deviceGap } from "./device_guard.ts";
 export { confineTrial, TrialSandbox } from "./trial_sandbox.ts";
 export { holdTrial, tryWorker } from "./try_worker.ts";
