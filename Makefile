@@ -21,7 +21,7 @@ SOURCES += CHANGELOG.md $(filter-out docs/README.md docs/internals/%,$(wildcard 
 # The binary names its commit, and git appends to this log whenever HEAD moves.
 SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 
-.PHONY: demo test test-long test-all test-ci test-costs build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures near-figure dashboard-picture bytecode-order
+.PHONY: demo test test-long test-all test-machines test-ci test-costs build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures near-figure dashboard-picture bytecode-order
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -38,6 +38,10 @@ test-long: build
 test-all: build
 	@$(BUN) scripts/test_runner/system_packages.ts
 	@$(BUN) scripts/test.ts long $(TESTS)
+
+# The README's path, upgrades and power cuts on real kernels under qemu. It needs root on Debian for x64.
+test-machines: build
+	@$(BUN) scripts/test.ts machines $(TESTS)
 
 # The stories that CI runs for this commit. LIST=1 only names them.
 test-ci: build

@@ -7,6 +7,7 @@
  *     bun scripts/test.ts long [PATH...]        these with the further seeds of the simulations, and every `*.story.ts`
  *     bun scripts/test.ts ci [PATH...]          the stories that CI selects for this commit
  *     bun scripts/test.ts soak [PATH...]        every test and story that has a long form; CELL_SOAK sets its depth
+ *     bun scripts/test.ts machines [PATH...]    the stories with emulated machines
  *
  * A path is a folder or a file. docs/internals/testing.md explains the variables ONLY, LIST, MINUTES and JOURNAL.
  */
@@ -66,15 +67,18 @@ function enterPinnedCommit(target: Target, paths: string[]): Journal {
 }
 
 function jobsOfCi(paths: string[]): Job[] {
-  const { core, changed, share, leftOut } = selectForCi(jobsOf("ci", []), recentChanges(), git("rev-parse", "HEAD"));
+  const commitCount = Number(git("rev-list", "--count", "HEAD"));
+  const { core, turn, folders, changed, leftOut } = selectForCi(jobsOf("ci", []), recentChanges(), commitCount);
   console.log(
-    `SELECTED ${core.length} stories of the core, ${changed.length} for recent changes and ${share.length} others; ` +
-      `${leftOut.length} are left out, and make test-long runs them`,
+    `SELECTED ${core.length} stories of the core, ${turn.length} whose turn it is, ${folders.length} for their folders ` +
+      `and ${changed.length} for recent changes; ${leftOut.length} are left out, and make test-long runs them`,
   );
   if (git("rev-parse", "--is-shallow-repository") === "true") {
     console.log("SELECTED in a shallow clone, which hides changes");
   }
-  return [...core, ...changed, ...share].filter((job) => paths.length === 0 || isWithin(job.files[0]!, paths));
+  return [...core, ...turn, ...folders, ...changed].filter((job) =>
+    paths.length === 0 || isWithin(job.files[0]!, paths)
+  );
 }
 
 /** Runs the jobs that the journal lacks, and then repeats failed stories. Returns all attempts, the journal's included. */
@@ -99,7 +103,7 @@ async function runAll(jobs: Job[], journal: Journal | undefined): Promise<Attemp
     attempts.push(attempt);
     journal?.append(attempt);
     const isPassed = attempt.failures.length === 0;
-    if (isPassed && !ONLY) recordCost(job.name, attempt.cost);
+    if (isPassed && attempt.passed > 0 && !ONLY) recordCost(job.name, attempt.cost);
     const progress = `[${jobs.length - jobsToStart(jobs, attempts).length}/${jobs.length}]`;
     const seconds = (attempt.cost.wallMs / SECOND).toFixed(0);
     console.log(`${progress} ${isPassed ? "ok  " : "FAIL"} ${job.name} (${attempt.passed} passed, ${seconds} s)`);

@@ -2,4 +2,4 @@
 import { rewriteCosts } from "./test_runner/costs.ts";
 import { jobsOf } from "./test_runner/jobs.ts";
 
-rewriteCosts([...jobsOf("short", []), ...jobsOf("long", [])].map((job) => job.name));
+rewriteCosts((["short", "long", "machines"] as const).flatMap((target) => jobsOf(target, [])).map((job) => job.name));

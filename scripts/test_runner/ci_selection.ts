@@ -3,42 +3,78 @@
  * guide it, because every story depends on the whole binary; test/suite/stories_by_source.ts and the history do.
  */
 import { dirname } from "node:path";
-import { MINUTE } from "../../lib/base/mod.ts";
+import { MINUTE, SECOND, sum } from "../../lib/base/mod.ts";
 import { CORE } from "../../test/suite/core.ts";
 import { STORIES_BY_SOURCE } from "../../test/suite/stories_by_source.ts";
 import { isWithin } from "./find_tests.ts";
 import { estimateMs } from "./job_queue.ts";
-import type { Job } from "./jobs.ts";
+import { type Job, moduleOf } from "./jobs.ts";
 
 /** The time for stories and their tools on two cores. The rest of CI's 30 minutes is for the build, Debian's packages, `make test` and repeats. */
-export const BUDGET_MS: number = 20 * MINUTE;
-/** The part of the budget that changes cannot use up, so that every story gets its turn. */
-const SHARE_MS = 1.5 * MINUTE;
+export const BUDGET_MS: number = 40 * MINUTE;
+/** Every story runs in one of this many consecutive commits. */
+export const TURNS = 40;
+/** A longer story, with its tools, stands for its folder only if the folder has no shorter one. */
+const SHORT_MS = 25 * SECOND;
 const CORES = 2;
 
 /** All stories, by the reason for which they run. */
 export interface Selection {
   readonly core: Job[];
+  /** The stories whose turn it is. */
+  readonly turn: Job[];
+  /** One story of each folder that has none yet. */
+  readonly folders: Job[];
   readonly changed: Job[];
-  readonly share: Job[];
   readonly leftOut: Job[];
 }
 
-/** Takes the core, then the stories for each of `changes` while they fit, and then others in an order that `commit` decides. */
-export function selectForCi(stories: readonly Job[], changes: readonly string[][], commit: string): Selection {
-  const lot = (job: Job): string => Bun.SHA256.hash(commit + job.name, "hex");
-  const shuffled = stories.toSorted((a, b) => lot(a) < lot(b) ? -1 : 1);
-  const within = (path: string): Job[] => shuffled.filter((job) => isWithin(job.name, [path]));
+/**
+ * Takes the core, the stories whose turn it is, and one of each other folder. The stories for each of `changes` then fill
+ * the budget. `commitCount` is the length of the history, which counts the turns.
+ */
+export function selectForCi(stories: readonly Job[], changes: readonly string[][], commitCount: number): Selection {
+  const within = (path: string): Job[] =>
+    rotated(stories.filter((job) => isWithin(job.files[0]!, [path])), commitCount);
   const chosen = new Set<Job>();
-  function take(candidates: Job[], budgetMs: number): Job[] {
+  const estimateWith = (job: Job): number => estimateMs([...chosen, job], CORES);
+  function take(candidates: Job[], budgetMs = Infinity): Job[] {
     const before = chosen.size;
-    for (const job of new Set(candidates)) if (estimateMs([...chosen, job], CORES) <= budgetMs) chosen.add(job);
+    for (const job of new Set(candidates)) if (estimateWith(job) <= budgetMs) chosen.add(job);
     return [...chosen].slice(before);
   }
-  const core = take(CORE.flatMap(within), Infinity);
-  const changed = take(changes.flatMap(pathsToTest).flatMap(within), BUDGET_MS - SHARE_MS);
-  const share = take(shuffled, BUDGET_MS);
-  return { core, changed, share, leftOut: stories.filter((job) => !chosen.has(job)) };
+  function oneOf(folder: Job[]): Job[] {
+    if (folder.some((job) => chosen.has(job))) return [];
+    const limitMs = Math.max(estimateMs([...chosen], CORES) + SHORT_MS, Math.min(...folder.map(estimateWith)));
+    return take([rotated(folder, commitCount).find((job) => estimateWith(job) <= limitMs)!]);
+  }
+  const core = take(CORE.flatMap(within));
+  const turn = take(turnsOf(stories)[commitCount % TURNS]!);
+  const folders = [...Map.groupBy(stories, folderOf).values()].flatMap(oneOf);
+  const changed = take(changes.flatMap(pathsToTest).flatMap(within), BUDGET_MS);
+  return { core, turn, folders, changed, leftOut: stories.filter((job) => !chosen.has(job)) };
+}
+
+/** A folder's stories count apart on Debian 13. */
+export function folderOf({ files, isOnDebian13 }: Job): string {
+  return `${moduleOf(files[0]!)}${isOnDebian13 ? " on Debian 13" : ""}`;
+}
+
+/** Cuts the stories into `TURNS` parts of about equal time. Neighbours stay together, since they need the same tools. */
+function turnsOf(stories: readonly Job[]): Job[][] {
+  const timeOf = (job: Job): number => estimateMs([{ ...job, installers: {} }], CORES);
+  const turnMs = sum(stories.map(timeOf)) / TURNS;
+  const turns = Array.from({ length: TURNS }, (): Job[] => []);
+  let beforeMs = 0;
+  for (const job of stories) {
+    turns[Math.min(TURNS - 1, Math.floor(beforeMs / turnMs))]!.push(job);
+    beforeMs += timeOf(job);
+  }
+  return turns;
+}
+
+function rotated(jobs: readonly Job[], count: number): Job[] {
+  return [...jobs.slice(count % jobs.length), ...jobs.slice(0, count % jobs.length)];
 }
 
 /** The stories and folders that test these changed files, the closest to any of the files first. */

@@ -35,8 +35,12 @@ export function installersOf(story: string): Record<string, number> {
   const installers: Record<string, number> = {};
   for (let folder = dirname(story); folder !== "."; folder = dirname(folder)) {
     const path = join(folder, INSTALLER);
-    if (!existsSync(path)) continue;
-    installers[path] = Number(/@takes (\d+) seconds/.exec(readFileSync(path, "utf8"))?.[1] ?? INSTALL_SECONDS) * SECOND;
+    if (existsSync(path)) installers[path] = installTimeOf(path);
   }
   return installers;
+}
+
+/** The milliseconds that an installer takes, by its tag. */
+export function installTimeOf(installer: string): number {
+  return Number(/@takes (\d+) seconds/.exec(readFileSync(installer, "utf8"))?.[1] ?? INSTALL_SECONDS) * SECOND;
 }

@@ -2,13 +2,14 @@
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
+import { ON_DEBIAN_13 } from "../../test/suite/debian_13.ts";
 import { NEVER_REPEATED } from "../../test/suite/never_repeated.ts";
 import { type Cost, costOf } from "./costs.ts";
-import { installersOf, isStory, isWithin, testsIn } from "./find_tests.ts";
+import { installersOf, installTimeOf, isStory, isWithin, testsIn } from "./find_tests.ts";
 import { CHECKS } from "./static_checks.ts";
 
 /** The kinds of runs, as `scripts/test.ts` describes them. */
-export const TARGETS = ["check", "short", "long", "ci", "soak"] as const;
+export const TARGETS = ["check", "short", "long", "ci", "soak", "machines"] as const;
 export type Target = typeof TARGETS[number];
 
 /** One process of a run. */
@@ -31,7 +32,13 @@ export interface Job {
   readonly isRepeatable?: boolean;
   /** Whether it downloads packages, and so keeps the machine's network. */
   readonly needsNetwork?: boolean;
+  /** Whether it runs with the programs of `debian_userland.ts`. */
+  readonly isOnDebian13?: boolean;
 }
+
+/** The stories with emulated machines. They have a target of their own. */
+const MACHINES = "test/machines";
+const USERLAND_INSTALLER = "scripts/test_runner/debian_userland.ts";
 
 // A file shows its kind by the names that it imports from lib/base/testing and lib/base/sim.
 const HAS_LONG_FORM = /\b(seedCount|inLongRun)\b/;
@@ -43,15 +50,18 @@ const IS_SIMULATION = /\/sim\/|\b(seedCount|propertySeeds|forEachFixedSeed|RUN_S
 export function jobsOf(target: Target, paths: readonly string[]): Job[] {
   const checks = CHECKS.map((check) => ({ ...check, files: [], cost: costOf(check.name) }));
   if (target === "check") return checks;
-  const files = [...new Set((paths.length > 0 ? paths : ["."]).flatMap((path) => filesOf(target, path)))].sort();
+  const whole = target === "machines" ? MACHINES : ".";
+  const files = [...new Set((paths.length > 0 ? paths : [whole]).flatMap((path) => filesOf(target, path)))].sort();
   if (target === "soak") return files.flatMap(soakJobs);
   const isLong = (file: string): boolean => isStory(file) || (target !== "short" && HAS_LONG_FORM.test(sourceOf(file)));
-  if (target === "ci") return files.filter((file) => isLong(file) && !/@not in CI\b/.test(sourceOf(file))).map(longJob);
+  if (target === "ci") {
+    return files.filter((file) => isLong(file) && !/@not in CI\b/.test(sourceOf(file))).flatMap(longJobs);
+  }
   const groups = Map.groupBy(files.filter((file) => !isLong(file)), (file) => groupOf(file, paths));
   return [
     ...paths.length === 0 && !process.env["ONLY"] ? checks : [],
     ...[...groups].map(([name, files]) => ({ name, files, cost: costOf(name) })),
-    ...files.filter(isLong).map(longJob),
+    ...files.filter(isLong).flatMap(longJobs),
   ];
 }
 
@@ -62,6 +72,7 @@ export function installersOfAll(jobs: readonly Job[]): Record<string, number> {
 
 function filesOf(target: Target, path: string): string[] {
   const files = testsIn(path).filter((file) => {
+    if (isWithin(file, [MACHINES]) !== (target === "machines")) return false;
     if (target === "soak") return HAS_SOAK_FORM.test(sourceOf(file));
     return target !== "short" || !isStory(file) || file === path;
   });
@@ -69,10 +80,22 @@ function filesOf(target: Target, path: string): string[] {
   throw new Error(`${path}: no tests for this target; docs/internals/testing.md says which target runs which files`);
 }
 
-/** Short tests share a process with the others of their module, such as lib/store, or of the part of it in `paths`. */
+/** The module of a test, such as lib/store, test/exec or cmd. */
+export function moduleOf(file: string): string {
+  return dirname(file).split("/", isWithin(file, ["lib", "test"]) ? 2 : 1).join("/");
+}
+
+/** Short tests share a process with the others of their module, or of the part of it in `paths`. */
 function groupOf(file: string, paths: readonly string[]): string {
-  const module = dirname(file).split("/", isWithin(file, ["lib", "test"]) ? 2 : 1).join("/");
+  const module = moduleOf(file);
   return paths.find((path) => isWithin(file, [path]) && isWithin(path, [module])) ?? module;
+}
+
+function longJobs(file: string): Job[] {
+  const job = longJob(file);
+  if (!isStory(file) || !isWithin(file, ON_DEBIAN_13)) return [job];
+  const installers = { ...job.installers, [USERLAND_INSTALLER]: installTimeOf(USERLAND_INSTALLER) };
+  return [job, { ...job, name: `${file} on Debian 13`, installers, isOnDebian13: true }];
 }
 
 function longJob(file: string): Job {

@@ -4,12 +4,13 @@ import { HOUR, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { MISSING_FILE_VARIABLE } from "../../lib/base/testing/missing_tools.ts";
 import { BUN } from "./checkout.ts";
 import type { Cost } from "./costs.ts";
-import { Isolation } from "./isolation.ts";
+import { hasUserland, USERLAND } from "./debian_userland.ts";
+import { HAS_NAMESPACES, Isolation } from "./isolation.ts";
 import type { Job } from "./jobs.ts";
 import { type Outcome, outcomeOf } from "./junit_report.ts";
 import { SKIPPED_EXIT_CODE } from "./static_checks.ts";
 
-const { CELL_SEEDS, CELL_SOAK, ONLY } = process.env;
+const { CI, CELL_SEEDS, CELL_SOAK, ONLY } = process.env;
 
 /** A test has four minutes, on a machine that may be busy. In a soak it has an hour for each unit of depth. */
 const TEST_MS_MAX = HOUR * Number(CELL_SOAK ?? (CELL_SEEDS ? 1 : 0)) || 4 * MINUTE;
@@ -32,15 +33,16 @@ export interface RunOptions {
   readonly signal: AbortSignal;
   /** Whether the output goes to the terminal as it comes, instead of into the result. */
   readonly showsOutput: boolean;
-  /** The time after which a job counts as hanging. @default four times the limit of a test */
+  /** The time after which a job counts as hanging. @default four times the limit of a test, or twice the job's cost */
   readonly limitMs?: number;
 }
 
 /** Runs a job in isolation. When it resolves, the job's processes and files are gone. */
 export async function runJob(
   job: Job,
-  { signal, showsOutput, limitMs = 4 * TEST_MS_MAX }: RunOptions,
+  { signal, showsOutput, limitMs = Math.max(4 * TEST_MS_MAX, 2 * job.cost.wallMs) }: RunOptions,
 ): Promise<Attempt> {
+  if (job.isOnDebian13 && !(HAS_NAMESPACES && hasUserland())) return withoutUserland(job);
   await using isolation = new Isolation();
   const read = (name: string): string => {
     const path = join(isolation.outside, name);
@@ -53,6 +55,7 @@ export async function runJob(
     env: {
       ...process.env,
       ...job.environment,
+      ...job.isOnDebian13 && { USERLAND },
       [MISSING_FILE_VARIABLE]: join(isolation.inside, "missing"),
       // The runtime's cache may hold a source whose macro it did not run.
       BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0",
@@ -80,6 +83,13 @@ export async function runJob(
   // A process that died, or failed outside of any test, must not look like a pass.
   const message = stop.aborted ? `was killed after ${limitMs / SECOND} s` : `exited with ${exit}`;
   return { ...attempt, failures: [...attempt.failures, { place: job.name, title: "the job", message }] };
+}
+
+/** Root has to have the userland in CI. Other users cannot install it. */
+function withoutUserland({ name }: Job): Attempt {
+  const attempt = { job: name, passed: 0, skipped: 0, failures: [], cost: { wallMs: 0, cpuMs: 0 }, output: "" };
+  if (CI !== "true" || !HAS_NAMESPACES) return { ...attempt, skipped: 1, missing: ["mmdebstrap"] };
+  return { ...attempt, failures: [{ place: name, title: "the job", message: "lacks Debian 13" }], missing: [] };
 }
 
 function testCommand(files: readonly string[], report: string): string[] {

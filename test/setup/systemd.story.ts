@@ -1,14 +1,13 @@
 /**
  * The life of one machine under a real systemd. Each test goes on from the state that the one before has left.
  *
- * @network debootstrap downloads the guest's packages.
  * @soak 10 minutes
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
 import { until } from "../harness/mod.ts";
 import { OwnAuthority } from "../https/fixtures/own_authority.ts";
-import { DebianGuest, GUEST_MS_MAX, lacksGuest } from "./fixtures/debian_guest.ts";
+import { DebianGuest, GUEST_MS_MAX, lacksGuest } from "../machines/fixtures/debian_guest.ts";
 
 const HOST = "shop.example.com";
 const WEB = `const kept: Uint8Array[] = [];

@@ -3,7 +3,6 @@
  * Beside other tests, the emulated machine is too slow for the time limits of an upgrade.
  *
  * @exclusive
- * @network debootstrap downloads the guest's packages.
  * @soak 10 minutes
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
@@ -11,7 +10,7 @@ import { UNIT_FILE } from "../../cmd/remote/setup_layout.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
 import { NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
 import { otherBuild } from "../upgrade/binaries.ts";
-import { DebianGuest, lacksGuest } from "./fixtures/debian_guest.ts";
+import { DebianGuest, lacksGuest } from "../machines/fixtures/debian_guest.ts";
 
 const AS_CELL = "cd /srv; sudo -u cell CELL_HOME=/var/lib/cell cell";
 /** A replaced worker may still be draining. */

@@ -23,7 +23,7 @@ test.each(["lib", "cmd"])("every folder of %s names its stories", (parent) => {
 
 test("by the recorded costs, make test fits four minutes, and the core leaves a third of CI's budget", () => {
   expect(estimateMs(jobsOf("short", []), 2)).toBeLessThan(4 * MINUTE);
-  expect(estimateMs(selectForCi(jobsOf("ci", []), [], "").core, 2)).toBeLessThan(BUDGET_MS * 2 / 3);
+  expect(estimateMs(selectForCi(jobsOf("ci", []), [], 0).core, 2)).toBeLessThan(BUDGET_MS * 2 / 3);
 });
 
 test("data faults, access checks and simulations get no second attempt", () => {
