@@ -37,12 +37,14 @@ export function markDescendants(service: string): void {
 
 /** Like `markDescendants`, for a worker in a sandbox: no process below it can drop or change this mark. */
 export function markSandboxed(service: string): void {
-  markAsSandboxed(markOfService(service));
+  // A second, different mark would destroy the first, and the agent would refuse the worker.
+  const given = markOfNewSandbox(service);
+  markAsSandboxed(inheritedMark("self") === given ? given : markOfService(service));
 }
 
 /** The words that start a sandbox with the mark of `markSandboxed`, so that its first process has it too. */
 export function markSandboxCommand(service: string): string[] {
-  return markingCommand(markOfService(service));
+  return markingCommand(markOfNewSandbox(service));
 }
 
 /**
@@ -138,8 +140,13 @@ function listedNames(): string[] {
   return [...new Set([...running, ...dataFolderNames().filter(isServiceName)])];
 }
 
-function markOfService(service: string): bigint {
-  return BigInt(hashOfHome()) << SERVICE_BITS | BigInt(hash(service));
+function markOfService(service: string, homeHash = hashOfHome()): bigint {
+  return BigInt(homeHash) << SERVICE_BITS | BigInt(hash(service));
+}
+
+/** The home's path stays unresolved, because the worker in the sandbox may not see the symlinks in it. */
+function markOfNewSandbox(service: string): bigint {
+  return markOfService(service, hashOfPath(home()));
 }
 
 /** Returns a hash that tells homes apart, because one home's agent may run under another home's service. */

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "bun:test";
+import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../../base/testing/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
-import { sandboxOfProcess, serviceOfProcess } from "./process_ancestry.ts";
+import { markSandboxCommand, sandboxOfProcess, serviceOfProcess } from "./process_ancestry.ts";
 import { dataDirectory } from "../home_paths.ts";
 
 /** Without the right to raise limits, as in a sandbox. Only root has that right to drop. */
@@ -38,6 +39,21 @@ describe.skipIf(lacksTools("setpriv", "prlimit"))("a process below a sandboxed w
     expect(sandboxOfProcess(pid)).toEqual({ service: "hello" });
     expect(serviceOfProcess(pid)).toBe("hello");
   });
+
+  test.skipIf(lacksTools("bwrap")).each(["shows", "hides"])(
+    "keeps the first mark of a sandbox that %s a symlink in the home's path",
+    async (view) => {
+      await using home = new TestHome();
+      dataDirectory("hello");
+      const folder = dataDirectory("links");
+      const link = join(folder, "home");
+      symlinkSync(home.home, link);
+      process.env["CELL_HOME"] = link;
+      const sandbox = ["bwrap", "--dev-bind", "/", "/", ...view === "hides" ? ["--tmpfs", folder] : [], "--"];
+      const start = ["env", `CELL_HOME=${link}`, ...markSandboxCommand("hello"), ...sandbox];
+      expect(serviceOfProcess(await orphan(home, [...start, ...belowWorker("hello")]))).toBe("hello");
+    },
+  );
 
   test("stays sandboxed, and becomes nobody, when it changes its limits", async () => {
     await using home = new TestHome();
