@@ -43,7 +43,11 @@ export async function holdTrial(): Promise<never> {
 function start({ command, env, files }: Launch): TrialProcess {
   try {
     const stdio = ["pipe", "pipe", "pipe", ...files] as ["pipe", "pipe", "pipe"];
-    return Bun.spawn([...command], { cwd: "/", env, stdio, timeout: TRIAL_MS_MAX, killSignal: "SIGKILL" });
+    const child = Bun.spawn([...command], { cwd: "/", env, stdio, detached: true });
+    // Kill the whole group. A worker that hangs would outlive bubblewrap, and keep its stdout open.
+    const timer = setTimeout(() => orElse(() => process.kill(-child.pid, "SIGKILL"), false), TRIAL_MS_MAX);
+    void child.exited.then(() => clearTimeout(timer));
+    return child;
   } finally {
     for (const fd of files) closeSync(fd);
   }
@@ -51,7 +55,6 @@ function start({ command, env, files }: Launch): TrialProcess {
 
 async function failureOf(child: TrialProcess): Promise<string> {
   const exitCode = await child.exited;
-  // A killed launcher may leave processes that keep its stderr open.
   if (child.signalCode !== null) return `ended by ${child.signalCode}`;
   return (await child.stderr.text()).trim().split("\n")[0] || `exit code ${exitCode}`;
 }
