@@ -37,9 +37,13 @@ export const PACKAGE_PROBES = {
   restrictedBwrap: `grep -qx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && cd /etc/apparmor.d &&
     [ ! -e ${APPARMOR_FILE} ] && ! grep -qsE '^[^#]*/bwrap"? .*[{]$' ./* &&
     realpath "$(command -v bwrap || echo /usr/bin/bwrap)"`,
-  /** Not empty if a profile denies capabilities to the children of bwrap, and Cell's copy of bwrap is missing or stale. */
+  /**
+   * Not empty if a profile denies capabilities to the children of bwrap, and Cell's copy of bwrap is missing or stale, or
+   * has the profile of 0.4.0.
+   */
   confinedBwrap: `grep -qsx Y /sys/module/apparmor/parameters/enabled &&
-    ! { [ -e ${OWN_BUBBLEWRAP.profileFile} ] && cmp -s "$(command -v bwrap)" ${OWN_BUBBLEWRAP.path}; } &&
+    ! { [ -e ${OWN_BUBBLEWRAP.profileFile} ] && ! grep -qF 'flags=(unconfined)' ${OWN_BUBBLEWRAP.profileFile} &&
+      cmp -s "$(command -v bwrap)" ${OWN_BUBBLEWRAP.path}; } &&
     grep -lsE '^[^#]*/bwrap"? .*[{]$' /etc/apparmor.d/* | xargs -r grep -lE '^[^#]*deny +capability *,'`,
 };
 

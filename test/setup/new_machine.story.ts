@@ -92,6 +92,10 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     expect(await vps.shell(`stat -c '%U %G %a' ${path}`)).toBe("root cell 750\n");
     const plan = async (): Promise<string> => (await vps.cell("setup", "root@vps", "--dry-run")).stderr;
     expect(await plan()).toContain("nothing to change");
+    const { profileFile } = OWN_BUBBLEWRAP;
+    await vps.shell(`sed -i.new 's/flags=(.*)/flags=(unconfined)/' ${profileFile}`);
+    expect(await plan(), "with the profile of 0.4.0").toContain("copy bubblewrap");
+    await vps.shell(`mv ${profileFile}.new ${profileFile}`);
     await vps.shell("cd /usr/bin; cp bwrap updated; echo >>updated; mv updated bwrap");
     expect(await plan()).toContain("copy bubblewrap");
   });
