@@ -1,4 +1,4 @@
-/** An image on a machine whose only address and only name server are IPv6. */
+/** An image on a machine whose only address is IPv6. */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { lacksTools, skipsWithout } from "../../lib/base/testing/mod.ts";
@@ -23,10 +23,15 @@ await Bun.udpSocket({ hostname: "${ADDRESS}", port: 53, socket: { data(socket, q
 const REACHED = [`[${ADDRESS}]`, "machine.home.test"];
 const SCRIPT = `for host in '${REACHED.join("' '")}' '[::1]' '[fd00::2]' '[fd00::3]' '[fd00::4]'; do
   if timeout 5 wget -qO /dev/null "http://$host:81/"; then echo "$host"; fi; done; ip -6 route | grep default || true`;
+const RESOLVERS = [
+  { kind: "an IPv6 name server", nameServers: [ADDRESS] },
+  { kind: "an unreachable IPv4 name server too", nameServers: ["192.0.2.1", ADDRESS] },
+];
+const story = test.skipIf(isSkipped).each(RESOLVERS);
 
-test.skipIf(isSkipped)("an image reaches the network and its names, but not the machine's loopback", async () => {
+story("with $kind, an image reaches the network and its names, but not loopback", async ({ nameServers }) => {
   await using machine = new NodeMachine();
-  const resolver = machine.write("resolv.conf", `nameserver ${ADDRESS}\n`);
+  const resolver = machine.write("resolv.conf", nameServers.map((one) => `nameserver ${one}\n`).join(""));
   await machine.ok(["up"], { command: ["unshare", "-mn", "sh", "-c", NETWORK, resolver, machine.binary] });
   const { pid } = await machine.status();
   await using servers = Bun.spawn(["nsenter", `--net=/proc/${pid}/ns/net`, process.execPath, "-e", SERVERS]);

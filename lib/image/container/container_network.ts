@@ -1,7 +1,7 @@
-import { SECOND } from "../../base/mod.ts";
+import { MS, orElse, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { connectOutbound, hasOutboundEnded } from "../../host/sandbox/mod.ts";
-import { textIfReadable } from "../../host/sys/mod.ts";
+import { isReadableWithin, RawDatagramSocket, textIfReadable } from "../../host/sys/mod.ts";
 import {
   addIpv6Routes,
   addLocalAddress,
@@ -17,6 +17,10 @@ const OUTBOUND_CHECK_MS = 5 * SECOND;
 const IPV6 = { container: "fd00::100", gateway: "fd00::2", nameServer: "fd00::3" };
 /** The internet, private networks and NAT64. A default route would let a socket that is bound to eth0 reach the machine's ::1. */
 const IPV6_NETWORKS = ["2000::/3", "fc00::/7", "64:ff9b::/47"];
+/** A DNS query for the name servers of the root. Any reply will do. */
+const TRIAL_QUERY = Uint8Array.of(0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1);
+/** The wait for the reply over IPv4, and the further wait for that over IPv6. */
+const TRIAL_MS_MAX = { ipv4: 500 * MS, ipv6: 1 * SECOND };
 
 /** The name server of a container in a shared network. Settings for nginx name this address of Docker's. */
 export const NAME_SERVER = "127.0.0.11";
@@ -67,10 +71,31 @@ export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: s
   }, OUTBOUND_CHECK_MS).unref();
 }
 
-/** At this address, slirp4netns passes queries on to the machine's name server. It does so only within one family. */
+/**
+ * At this address, slirp4netns passes queries on to the machine's first name server of the same family. IPv4 is preferred,
+ * since scripts copy the address into settings for nginx without brackets. Blocks if the machine lists both families.
+ */
 export function outboundNameServer(subnet: string): string {
   const servers = [...(textIfReadable("/etc/resolv.conf") ?? "").matchAll(/^nameserver\s+(\S+)/gm)];
-  return servers.length > 0 && servers.every(([, address]) => address!.includes(":")) ? IPV6.nameServer : `${subnet}.3`;
+  const ipv6Count = servers.filter(([, address]) => address!.includes(":")).length;
+  const ipv4 = `${subnet}.3`;
+  if (ipv6Count === 0) return ipv4;
+  return ipv6Count === servers.length || answersOnlyOverIpv6(ipv4) ? IPV6.nameServer : ipv4;
+}
+
+/** A machine without IPv4 often lists IPv4 name servers all the same. */
+function answersOnlyOverIpv6(ipv4Server: string): boolean {
+  using cleanup = new DisposableStack();
+  const ask = (own: string, server: string): number | undefined => {
+    const socket = cleanup.adopt(new RawDatagramSocket(own, 0, false), (one) => one.close());
+    return socket.send(TRIAL_QUERY, DNS_PORT, server) ? socket.fd : undefined;
+  };
+  // A kernel without IPv6 refuses the socket.
+  const ipv6 = orElse(() => ask("::", IPV6.nameServer), undefined);
+  if (ipv6 === undefined) return false;
+  const ipv4 = ask("0.0.0.0", ipv4Server);
+  if (ipv4 !== undefined && isReadableWithin(ipv4, TRIAL_MS_MAX.ipv4)) return false;
+  return isReadableWithin(ipv6, TRIAL_MS_MAX.ipv6);
 }
 
 /** The address of the peer with this index. */
