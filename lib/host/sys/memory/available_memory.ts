@@ -41,8 +41,8 @@ export interface Memory {
 }
 
 /**
- * Returns the memory figures that constrain this process, or that with `pid`, most: the machine's, or those of its container or systemd
- * unit.
+ * Returns the memory figures that constrain a process most: the machine's, or those of its container or systemd unit.
+ * Without `pid`, it is this process.
  */
 export function tightestMemory(pid?: number): Memory {
   return tightestOf(machineMemory(), memoryLimits("/", pid));
