@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { toCellError } from "../base/mod.ts";
+import { shellText, toCellError } from "../base/mod.ts";
 import {
   canEnterSandboxes,
   copyBubblewrapCommand,
@@ -51,5 +51,5 @@ function staleCopyFinding(): CheckResult | undefined {
 }
 
 function copyAdvice(original: string): string {
-  return `\`sudo ${copyBubblewrapCommand(original, String(process.getgid!()))}\``;
+  return `\`sudo ${copyBubblewrapCommand(shellText(original), String(process.getgid!()))}\``;
 }

@@ -1,5 +1,3 @@
-import { shellText } from "../../base/mod.ts";
-
 /** The file of the profile for bubblewrap. */
 export const APPARMOR_FILE = "/etc/apparmor.d/bwrap";
 
@@ -16,9 +14,12 @@ export const OWN_BUBBLEWRAP = {
   ubuntuFile: "/etc/apparmor.d/bwrap-userns-restrict",
 } as const;
 
-/** The command that makes or renews the copy. Only `group` may run it, so other users stay under Ubuntu's restriction. */
+/**
+ * The command that makes or renews the copy. Only `group` may run it, so other users stay under Ubuntu's restriction.
+ * Both arguments are words of a shell.
+ */
 export function copyBubblewrapCommand(original: string, group: string): string {
-  return `install -D -m 750 -g ${group} ${shellText(original)} ${OWN_BUBBLEWRAP.path}`;
+  return `install -D -m 750 -g ${group} ${original} ${OWN_BUBBLEWRAP.path}`;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { MS, orElse, SECOND } from "../../base/mod.ts";
+import { logFailure, MS, orElse, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { connectOutbound, hasOutboundEnded } from "../../host/sandbox/mod.ts";
 import { isReadableWithin, RawDatagramSocket, textIfReadable } from "../../host/sys/mod.ts";
@@ -63,7 +63,8 @@ export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: s
   rejectRoute("127.0.0.0", "255.0.0.0");
   const hasIpv6 = configureIpv6ByHand();
   if (!connectOutbound()) return log("warn: the image has no outbound network, because slirp4netns did not start");
-  if (hasIpv6) addIpv6Routes("eth0", IPV6.container, IPV6.gateway, IPV6_NETWORKS);
+  const addIpv6 = (): void => addIpv6Routes("eth0", IPV6.container, IPV6.gateway, IPV6_NETWORKS);
+  if (hasIpv6) logFailure(log, "warn: the image has no IPv6", addIpv6);
   setInterval(() => {
     if (!hasOutboundEnded()) return;
     log("error: the image has lost its outbound network, because slirp4netns has ended");
