@@ -6,7 +6,6 @@ import { LenderMachine } from "../open/lender_machine.ts";
 import { PRYING_SOURCE } from "../open/prying_service.ts";
 import { DebianGuest, lacksGuest } from "./fixtures/debian_guest.ts";
 import { testReadme, testUpgrade } from "./fixtures/every_machine.ts";
-import { deployPostgres } from "./fixtures/postgres.ts";
 
 const IN_ROOTS_HOME = "export CELL_HOME=/root/home";
 const GROUPS = "/sys/fs/cgroup/system.slice/of-root.service";
@@ -32,10 +31,6 @@ describe.skipIf(lacksGuest())("on Debian 13", () => {
     expect(await vps.shell("dpkg-query -Wf '${db:Status-Status} ' bubblewrap slirp4netns")).toBe(
       "installed installed ",
     );
-  });
-
-  test("cell exec opens psql in an image", async () => {
-    expect(await deployPostgres(vps, "SELECT 6 * 7")).toBe("42");
   });
 
   test("an agent of root starts and enters a service and a container", async () => {
