@@ -1,3 +1,4 @@
+import { orElse } from "../base/mod.ts";
 import { NUCLEUS, ownerOf } from "../host/home/mod.ts";
 
 /** The pid of this home's agent; undefined if none runs. */
@@ -10,5 +11,6 @@ export function agentPid(): number | undefined {
  * session has other limits than the agent's unit.
  */
 export function limitedPid(): number {
-  return agentPid() ?? process.pid;
+  // An unusable home is no fault of the memory or of another limit, and has a check of its own.
+  return orElse(agentPid, undefined) ?? process.pid;
 }

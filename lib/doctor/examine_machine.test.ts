@@ -43,10 +43,11 @@ test("a check that cannot be made is a failure with its reason, and the others a
 test.skipIf(process.getuid?.() !== 0)(
   "a home that is another user's is one failure, not one of each check",
   async () => {
-    chownSync(folder, 65534, 65534);
+    mkdirSync(join(folder, "run"), { mode: 0o700 });
+    for (const path of [folder, join(folder, "run")]) chownSync(path, 65534, 65534);
     const findings = await examine();
     expect(findings.filter(({ status }) => status === "fail").map(({ name }) => name)).toEqual(["home"]);
-    expect(findings.find(({ name }) => name === "nucleus")).toMatchObject({ status: "warn" });
+    expect(findings.slice(-2)).toMatchObject([{ name: "home" }, { name: "other checks", status: "warn" }]);
   },
 );
 

@@ -63,29 +63,30 @@ const CHECK_TIMEOUT_MS = 10 * SECOND;
 const TRIALS: readonly Check[] = [checkSandbox, checkImages];
 
 /**
- * Runs every check, then the `further` ones. A check that throws or hangs fails. If the home is unusable, a check that
- * throws only warns that it was not made.
+ * Runs every check, then the `further` ones. A check that throws or hangs fails. An unusable home ends the examination,
+ * because the later checks would take its unreadable files for missing or damaged ones.
  */
 export async function* examineMachine(
   further: Checks,
   selfCommand: SelfCommand,
 ): AsyncGenerator<CheckResult & { name: string }, void, void> {
-  let hasHome = true;
   for (const [name, check] of Object.entries({ ...CHECKS, ...further })) {
-    const finding = await runCheck(check, hasHome, selfCommand);
-    if (name === "home") hasHome = finding.status !== "fail";
+    const finding = await runCheck(check, selfCommand);
     yield { name, ...finding };
+    if (name === "home" && finding.status === "fail") {
+      yield { name: "other checks", ...warn("not made: the home cannot be used", 'see "home" above') };
+      return;
+    }
   }
 }
 
-async function runCheck(check: Check, hasHome: boolean, selfCommand: SelfCommand): Promise<CheckResult> {
+async function runCheck(check: Check, selfCommand: SelfCommand): Promise<CheckResult> {
   const late = (): CheckResult =>
     fail(`no answer within ${CHECK_TIMEOUT_MS / SECOND} s`, "look for a process or a disk that hangs");
   try {
     if (TRIALS.includes(check)) return await check(selfCommand);
     return await answerWithin(Promise.resolve(check(selfCommand)), CHECK_TIMEOUT_MS, late);
   } catch (error) {
-    if (!hasHome) return warn("not checked: the home cannot be used", 'see "home" above');
     return fail(error instanceof Error ? error.message : String(error), "the message says what was attempted");
   }
 }
