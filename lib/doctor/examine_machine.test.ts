@@ -9,6 +9,10 @@ import { usageOf } from "../service/inspect/service_processes.ts";
 const MAIN = join(import.meta.dir, "../../main.ts");
 const examine = () => Array.fromAsync(examineMachine({}, (name) => [process.execPath, MAIN, name]));
 
+/** Starts `cell doctor` in a process group of its own, as a shell does. */
+const startDoctor = (env: Record<string, string> = {}) =>
+  Bun.spawn([process.execPath, MAIN, "doctor"], { env: { ...process.env, ...env }, detached: true });
+
 let folder: string;
 let home: string | undefined;
 beforeEach(() => {
@@ -50,6 +54,11 @@ test.skipIf(process.getuid?.() !== 0)(
     expect(findings.slice(-2)).toMatchObject([{ name: "home" }, { name: "other checks", status: "warn" }]);
   },
 );
+
+test("the trial of a service needs no TMPDIR", async () => {
+  await using doctor = startDoctor({ TMPDIR: join(folder, "absent") });
+  expect(await doctor.stdout.text()).toMatch(/^(ok|warn) +sandbox (?!.*tried a service)/m);
+});
 
 test("sockets that crashed processes left behind are removed and reported", async () => {
   const run = join(folder, "run");

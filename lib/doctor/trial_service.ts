@@ -1,7 +1,8 @@
 /** Both sides of `cell __service`, which serves a request in the sandbox that a service gets by default. */
-import { realpathSync, writeFileSync } from "node:fs";
+import { mkdtempSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { toCellError } from "../base/mod.ts";
+import { cacheDirectory } from "../host/home/mod.ts";
 import {
   canEnterSandboxes,
   CAPSID_DEFAULTS,
@@ -13,7 +14,6 @@ import {
   TrialSandbox,
   tryWorker,
 } from "../host/sandbox/mod.ts";
-import { makeTemporaryFolder } from "../host/sys/mod.ts";
 import type { SelfCommand } from "./check.ts";
 
 const SOURCE = { name: "service.ts", text: "export default { fetch: (): Response => new Response() };" };
@@ -22,7 +22,8 @@ const SOCKET = "socket";
 /** Starts a service and calls it. Under bubblewrap it also enters its sandbox. Returns why that failed. */
 export async function trialServiceProblem(selfCommand: SelfCommand): Promise<string | undefined> {
   using cleanup = new DisposableStack();
-  const folder = cleanup.adopt(realpathSync(makeTemporaryFolder("cell-trial-")), removeSandboxFiles);
+  // A deployed service runs from the home, and needs no TMPDIR.
+  const folder = cleanup.adopt(realpathSync(mkdtempSync(join(cacheDirectory(), "service-"))), removeSandboxFiles);
   writeFileSync(join(folder, SOURCE.name), SOURCE.text);
   const launcher = selfCommand("__confine");
   const sandbox = new TrialSandbox({ settings: CAPSID_DEFAULTS, isInstalled: false }, launcher);
