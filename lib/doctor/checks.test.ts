@@ -18,6 +18,7 @@ import {
 } from "./network_check.ts";
 import { examineNodeFile, examineState } from "./agent_check.ts";
 import { examineFileDescriptors, examineMemory } from "./resources_check.ts";
+import { examineLibcFailure } from "./runtime_check.ts";
 import { checkSessions, examineProcesses, examineSession } from "./process_sessions_check.ts";
 import { checkSharedMemory, examineRefusal } from "./shared_memory_check.ts";
 import { checkLibc, checkTypeChecker, examineKernel } from "./runtime_check.ts";
@@ -382,4 +383,9 @@ test("nodes that have failed are named, with what to do about one that is gone f
   const failed = examineMembers([member("a", "alive", true), member("b", "alive"), member("c", "failed")]);
   expect(failed).toMatchObject({ status: "warn", found: "1 of 2 other nodes alive, not c (failed for 3 min)" });
   expect(failed.advice).toContain("cell members remove");
+});
+
+test("a C library that cannot be called without the JIT is not reported as missing", () => {
+  expect(examineLibcFailure("no library has them: bun:ffi requires the JIT").advice).toContain("ulimit -v");
+  expect(examineLibcFailure("cannot open shared object file").advice).toContain("install the C library");
 });

@@ -26,11 +26,20 @@ export function checkLibc(): CheckResult {
     tryLockExclusive(file.fd);
     return ok("found, locks work");
   } catch (error) {
+    return examineLibcFailure(toCellError(error).message);
+  }
+}
+
+/** The finding for a call of the C library that has failed with this message. */
+export function examineLibcFailure(message: string): CheckResult {
+  // The runtime switches its JIT off if it cannot reserve the addresses for it.
+  if (message.includes("requires the JIT")) {
     return fail(
-      toCellError(error).message,
-      "install the C library that the binary was built for: glibc or, for the musl builds, musl",
+      "cannot be called, because the runtime's JIT compiler is off",
+      "remove the limit on virtual memory: `ulimit -v`, or `LimitAS=` in a unit",
     );
   }
+  return fail(message, "install the C library that the binary was built for: glibc or, for the musl builds, musl");
 }
 
 /** Whether the embedded type checker starts. */

@@ -19,6 +19,7 @@ const ALLOWED: Readonly<Record<string, number>> = {
   "lib/project/check/checker_options.ts": 2,
   "lib/project/check/explain_missing_service.ts": 1,
   "lib/project/check/type_check.ts": 1,
+  "lib/doctor/runtime_check.ts": 1,
   "lib/package/bundler/bundle_errors.ts": 1,
   "lib/package/bundler/run_bundler.ts": 2,
   "lib/package/unbundled/pack_tree.ts": 2,
