@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
-import { chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, mkdtempSync, readdirSync, rmSync, watch, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { examineMachine } from "./mod.ts";
@@ -58,6 +58,21 @@ test.skipIf(process.getuid?.() !== 0)(
 test("the trial of a service needs no TMPDIR", async () => {
   await using doctor = startDoctor({ TMPDIR: join(folder, "absent") });
   expect(await doctor.stdout.text()).toMatch(/^(ok|warn) +sandbox (?!.*tried a service)/m);
+});
+
+test.skipIf(process.platform !== "linux")("Ctrl-C during a trial ends doctor, and leaves no folder", async () => {
+  const cache = join(folder, "cache");
+  mkdirSync(cache, { mode: 0o700 });
+  const trialBegan = Promise.withResolvers<void>();
+  const isTrial = (name: string | null) => name?.startsWith("service-");
+  const watcher = watch(cache, (_, name) => isTrial(name) && trialBegan.resolve());
+  await using doctor = startDoctor();
+  await trialBegan.promise;
+  watcher.close();
+  process.kill(-doctor.pid, "SIGINT");
+  await doctor.exited;
+  expect(doctor.signalCode).toBe("SIGINT");
+  expect(readdirSync(cache).filter(isTrial)).toEqual([]);
 });
 
 test("sockets that crashed processes left behind are removed and reported", async () => {

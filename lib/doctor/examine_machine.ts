@@ -10,6 +10,7 @@ import { examineLimits, limitFacts } from "./cgroup_limits_check.ts";
 import { examineClock } from "./clock_check.ts";
 import { checkDevices } from "./devices_check.ts";
 import { checkGrowingFolders, examineDisk, examineHome, examineRunFolder, nearestFolder } from "./home_check.ts";
+import { holdSignals } from "./hold_signals.ts";
 import { examineIdentity, examineKeyFiles } from "./identity_check.ts";
 import { checkImages } from "./images_check.ts";
 import { checkAddresses, checkCluster, checkMulticast, checkNetwork } from "./network_check.ts";
@@ -84,7 +85,7 @@ async function runCheck(check: Check, selfCommand: SelfCommand): Promise<CheckRe
   const late = (): CheckResult =>
     fail(`no answer within ${CHECK_TIMEOUT_MS / SECOND} s`, "look for a process or a disk that hangs");
   try {
-    if (TRIALS.includes(check)) return await check(selfCommand);
+    if (TRIALS.includes(check)) return await holdSignals(() => check(selfCommand));
     return await answerWithin(Promise.resolve(check(selfCommand)), CHECK_TIMEOUT_MS, late);
   } catch (error) {
     return fail(error instanceof Error ? error.message : String(error), "the message says what was attempted");

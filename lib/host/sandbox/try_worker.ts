@@ -43,6 +43,7 @@ export async function holdTrial(): Promise<never> {
 function start({ command, env, files }: Launch): TrialProcess {
   try {
     const stdio = ["pipe", "pipe", "pipe", ...files] as ["pipe", "pipe", "pipe"];
+    // Ctrl-C must not reach bubblewrap: if it dies while it starts, its child waits for it forever.
     const child = Bun.spawn([...command], { cwd: "/", env, stdio, detached: true });
     // Kill the whole group. A worker that hangs would outlive bubblewrap, and keep its stdout open.
     const timer = setTimeout(() => orElse(() => process.kill(-child.pid, "SIGKILL"), false), TRIAL_MS_MAX);
