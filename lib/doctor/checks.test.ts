@@ -64,6 +64,13 @@ test("a home may be there, or be made", () => {
   expect(examineHome(inner)).toEqual({ status: "ok", found: `${inner} (will be created)` });
 });
 
+test("a home with a question mark fails, as a deploy into it does", () => {
+  expect(examineHome(join(folder, "a?b"))).toMatchObject({
+    status: "fail",
+    found: expect.stringContaining("question"),
+  });
+});
+
 test("a home below a file fails", () => {
   writeFileSync(join(folder, "file"), "");
   expect(examineHome(join(folder, "file")).status).toBe("fail");

@@ -18,6 +18,9 @@ export function checkGrowingFolders(): CheckResult {
 
 /** The finding for a home at `path`. */
 export function examineHome(path: string): CheckResult {
+  if (path.includes("?")) {
+    return fail(`${path} has a question mark, so no module can be loaded from it`, "set CELL_HOME to another folder");
+  }
   const folder = nearestFolder(path);
   const stat = statSync(folder);
   if (!stat.isDirectory()) return fail(`${folder} is no folder`, "move it away, or set CELL_HOME to a folder");
