@@ -18,7 +18,7 @@ interface ListedDevice {
 const RIGHTS = { read: constants.R_OK, write: constants.R_OK | constants.W_OK };
 const GROUP_BITS_SHIFT = 3;
 /** A process keeps the groups that it has started with. */
-const THEN = "then `cell down` and `cell up` in a new login";
+const THEN = "then restart the agent's systemd unit, or run `cell down` and `cell up` in a new login";
 
 /** Whether this user may open the devices that services list. It opens none, since that resets some serial devices. */
 export async function checkDevices(): Promise<CheckResult> {

@@ -45,7 +45,7 @@ export interface SandboxFacts {
 }
 
 /** The advice to restart the agent, which probes bubblewrap only once. */
-const THEN = "then `cell down` and `cell up`";
+const THEN = "then `cell restart nucleus`, and restart your services";
 const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_user_namespaces=10000"];
 const CONTAINER_MARKS = ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"];
 

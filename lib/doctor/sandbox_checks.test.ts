@@ -51,6 +51,10 @@ test.each<[string, SandboxFacts, string]>([
   expect(examineSandbox(facts)).toMatchObject({ status: "warn", advice: expect.stringContaining(advice) });
 });
 
+test("the advice for bubblewrap does not stop the agent, which `cell up` cannot start after `cell setup`", () => {
+  expect(examineSandbox(MISSING).advice).toContain("`cell restart nucleus`");
+});
+
 test("the gaps of Landlock are a warning only where it is the sandbox", () => {
   const found = expect.stringMatching(/ABI 3: .*signals/);
   expect(examineLandlock({ ...DEBIAN, landlockAbi: 3 })).toMatchObject({ status: "ok", found });
