@@ -15,7 +15,7 @@ export const FLEET_CHECKS: Checks = {
 
 async function withFleet(examine: (fleet: FleetStatus) => CheckResult): Promise<CheckResult> {
   const finding = await tryAgent(AGENT_MS_MAX, async (agent) => examine(await agent.fleet()));
-  return finding ?? ok("not checked: no agent of this version answers");
+  return finding ?? ok("not checked: the agent does not run, or does not answer");
 }
 
 /**

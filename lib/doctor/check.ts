@@ -21,7 +21,7 @@ export type Checks = Readonly<Record<string, Check>>;
 
 /** The advice after a trial in a sandbox has failed. */
 export const TRIAL_REMEDY =
-  "A security module or an outer container may forbid this step: see `sudo dmesg`, and allow it for bwrap";
+  "A security module or an outer container may forbid this step: see `sudo dmesg`, and allow it for bwrap or slirp4netns";
 
 /** A result that nothing has to be done about. */
 export function ok(found: string): CheckResult {

@@ -22,7 +22,7 @@ await Bun.udpSocket({ hostname: "${ADDRESS}", port: 53, socket: { data(socket, q
 } } }); console.log("listening")`;
 const REACHED = [`[${ADDRESS}]`, "machine.home.test"];
 const SCRIPT = `for host in '${REACHED.join("' '")}' '[::1]' '[fd00::2]' '[fd00::3]' '[fd00::4]'; do
-  if timeout 5 wget -qO /dev/null "http://$host:81/"; then echo "$host"; fi; done; ip -6 route | grep default || true`;
+  if timeout 5 wget -qO /dev/null "http://$host:81/"; then echo "$host"; fi; done; ip -6 route | grep -oE "^(default|2000::/3)"`;
 const RESOLVERS = [
   { kind: "an IPv6 name server", nameServers: [ADDRESS] },
   { kind: "an unreachable IPv4 name server too", nameServers: ["192.0.2.1", ADDRESS] },
@@ -45,6 +45,6 @@ story("with $kind, an image reaches the network and its names, but not loopback"
   for (const folder of ["./alone", "./app"]) await machine.ok(["deploy", folder]);
   for (const service of ["alone", "app-web"]) {
     const { stdout } = await machine.ok(["exec", service, "--", "sh", "-c", SCRIPT]);
-    expect(stdout.trim().split("\n"), service).toEqual(REACHED);
+    expect(stdout.trim().split("\n"), service).toEqual([...REACHED, "2000::/3"]);
   }
 });

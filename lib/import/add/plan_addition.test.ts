@@ -78,7 +78,7 @@ test("the services of one program get the database, and others only by name or f
   const files = { "cell.toml": "[app]", "cells/web/cell.toml": shared, "cells/jobs/cell.toml": shared };
   expect(clientsOf(add(project(files)))).toEqual(["jobs", "web"]);
   const folder = project({ ...files, "api/cell.toml": PROGRAM });
-  expect(() => add(folder)).toThrow("out of api, jobs and web");
+  expect(() => add(folder)).toThrow("There are api, jobs and web");
   expect(() => add(folder, "redis", "wep")).toThrow("there is no service wep");
   expect(clientsOf(add(join(folder, "api")))).toEqual(["api"]);
   expect(add(folder, "postgres", "web").files.map(({ path }) => path)).toEqual(["cells/web/cell.toml"]);

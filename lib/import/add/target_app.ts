@@ -85,7 +85,7 @@ function obviousClients(services: readonly TargetService[]): TargetService[] {
   });
   if (new Set(programs.map(({ source }) => source)).size === 1) return programs;
   const names = (programs.length > 0 ? programs : services).map(({ name }) => name);
-  throw refusal(`name the services that use it after the database, out of ${nameList(names)}`);
+  throw refusal(`say which services use it, as in \`cell add DATABASE ${names[0]}\`. There are ${nameList(names)}`);
 }
 
 /** Moves the service's settings into a folder of their own. Its code stays, and its name keeps its data and secrets. */
