@@ -44,6 +44,11 @@ test("an import accepts its earlier settings without `disposable`", () => {
   expect(imported({ "cell.toml": earlier })).not.toContain("disposable");
 });
 
+test("sources of packages that no build would follow are refused", () => {
+  const files = { "pyproject.toml": '[[tool.pdm.source]]\nname = "ours"', "app.py": "app = Flask(__name__)" };
+  expect(() => imported(files)).toThrow("would not follow tool.pdm.source");
+});
+
 test.each<[string, Files, string[]]>([
   ["Next in a workspace of pnpm", {
     "../pnpm-lock.yaml": "",
@@ -97,7 +102,12 @@ test.each<[string, Files, string[]]>([
     "uv.lock": "",
     "pyproject.toml": '[project]\ndependencies = ["fastapi"]',
     "src/shop/api.py": "def make(\n) -> FastAPI:\n    return FastAPI()",
-  }, ["uv export", "requirements.txt uvicorn --target", "uvicorn shop.api:make --factory", 'PYTHONPATH = "src:']],
+  }, [
+    "uv pip install -r uv.lock",
+    "install uvicorn --target=.cell-build/added",
+    "uvicorn shop.api:make --factory",
+    'PYTHONPATH = "src:',
+  ]],
   ["Flask with Poetry", {
     "pyproject.toml":
       '[tool.poetry.dependencies]\npython = "^3"\nFlask = "^3"\nrq = { version = "^0.4.1", extras = ["a"] }',
@@ -105,10 +115,21 @@ test.each<[string, Files, string[]]>([
     "app/__init__.py": "def create_app():\n    app = Flask(__name__)",
     "migrations/alembic.ini": "",
   }, [
-    "pip install Flask==3.1.0 rq[a]>=0.4.1,==0.4.* gunicorn",
+    "pip install -r poetry.lock --target",
+    "must  The build asks Poetry to export poetry.lock",
+    'PYTHONPATH = ".:.cell-build/site-packages:.cell-build/added-packages"',
     "gunicorn app:create_app()",
     "app:create_app db upgrade",
   ]],
+  ["Django with an unlocked Pipfile", { "manage.py": "", "shop/wsgi.py": "import django", Pipfile: "[packages]" }, [
+    "pip install -r Pipfile.lock",
+    "must  The project has no Pipfile.lock",
+  ]],
+  ["a lock file beside requirements.txt", { ...DJANGO, Pipfile: "", "Pipfile.lock": "" }, ["install -r Pipfile.lock"]],
+  ["sources for uv on a machine without it", {
+    "pyproject.toml": '[project]\ndependencies = ["house"]\n[tool.uv.sources]\nhouse = { index = "ours" }',
+    "app.py": "app = Flask(__name__)",
+  }, ["uv pip install -r uv.lock", "must  The build asks uv"]],
   ["Django with WhiteNoise", {
     ...DJANGO,
     "env/pyvenv.cfg": "",

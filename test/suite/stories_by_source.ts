@@ -143,7 +143,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   ],
   "lib/project": ["test/project"],
   "lib/project/app": ["test/app", "test/stages"],
-  "lib/project/build": ["test/platforms"],
+  "lib/project/build": ["test/platforms", "test/import/python"],
   "lib/project/macros": ["test/project/macros"],
   "lib/raft": ["test/store"],
   "lib/registry": ["test/registry"],

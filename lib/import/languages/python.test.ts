@@ -89,10 +89,10 @@ test("Django with settings for production, built assets, a folder of data and a 
   expect(recipe).toMatchObject({
     env: { DJANGO_SETTINGS_MODULE: "shop.settings.prod" },
     data: ["data/"],
-    files: [".cell-build/site-packages", "shop/static"],
+    files: [".cell-build/site-packages", ".cell-build/added-packages", "shop/static"],
   });
   expect(recipe.build![1]).toEqual(["npm", "run", "build"]);
-  expect(recipe.build!.flat()).not.toContain("uwsgi");
+  expect(recipe.build!.flat()).toContain("--no-emit-package=uwsgi");
   expect(JSON.stringify(recipe.todos)).not.toContain("DEBUG");
-  expect(linesOf(recipe)).toEqual(["cell exec shop -- python3 manage.py make_key", "cell restart shop"]);
+  expect(linesOf(recipe).slice(-2)).toEqual(["cell exec shop -- python3 manage.py make_key", "cell restart shop"]);
 });

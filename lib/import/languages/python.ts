@@ -36,21 +36,21 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     ...when(server?.title === "Django", "django"),
     ...when(given === undefined, ...server?.packages ?? []),
   ];
-  const install = packages.build(needed, line);
+  const install = packages.install(needed, line);
   const assets = server && assetBuild(project, sources);
   const prepare = WEB_SERVER.test(line) ? server?.prepare : undefined;
   const migrate = server?.migrate ?? (project.hasFile("alembic.ini") ? "alembic upgrade head" : undefined);
   const start = withInterpreter(line, packages);
   const root = server?.root ?? (project.hasFolder("src") ? "src" : ".");
   return {
-    title: `${server?.title ?? "A Python program"}, with ${packages.installer}`,
-    build: [...assets?.build ?? [], ...install],
+    title: `${server?.title ?? "A Python program"}, with ${packages.title}`,
+    build: [...assets?.build ?? [], ...install.commands],
     command: commandOf(prepare === undefined ? start : `${prepare} && ${start}`),
     commandComment: given === undefined ? server?.comment : undefined,
     beforeRelease: migrate === undefined ? undefined : commandOf(withInterpreter(migrate, packages)),
     // The first start compiles all modules, which takes long on a board.
     startTimeout: "2m",
-    files: [...when(install.length > 0, PACKAGES_FOLDER), ...assets?.files ?? []],
+    files: [...install.folders, ...assets?.files ?? []],
     exclude: [
       ...when(assets !== undefined || project.hasFolder("node_modules"), "node_modules"),
       ...project.list(".").filter((name) => project.hasFile(`${name}/pyvenv.cfg`)),
@@ -59,7 +59,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     caches: server?.caches ?? [],
     // Some sites keep their uploads among the collected static files.
     ...sources.some(({ text }) => /^MEDIA_ROOT.*STATIC/m.test(text)) && { disposable: [] },
-    env: { PYTHONPATH: [...new Set([root, ".", PACKAGES_FOLDER])].join(":"), ...server?.env },
+    env: { PYTHONPATH: [...new Set([root, ".", PACKAGES_FOLDER, ...install.folders])].join(":"), ...server?.env },
     http: {},
     todos: [
       ...packages.todos(),

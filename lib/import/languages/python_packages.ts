@@ -1,7 +1,10 @@
+import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { attempting } from "../../base/mod.ts";
-import { isTable, parseToml, valueAt } from "../../host/toml/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { textIfReadable } from "../../host/sys/mod.ts";
+import { isTable } from "../../host/toml/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
+import { findTool, hasProgram, type PythonTool, settingOf, toolTodos } from "./python_tools.ts";
 import { BUILD_FOLDER, type Command, when } from "./recipe.ts";
 import { versionTodos } from "./wanted_version.ts";
 
@@ -9,25 +12,47 @@ import { versionTodos } from "./wanted_version.ts";
 export const PACKAGES_FOLDER = `${BUILD_FOLDER}/site-packages`;
 /** The usual files of requirements, the preferred one first. */
 export const REQUIREMENTS_FILES = ["requirements.txt", "requirements/production.txt", "requirements/prod.txt"];
+/** The folder of the packages that the import adds to locked ones. It is searched last, so the locked versions win. */
+const ADDED_FOLDER = `${BUILD_FOLDER}/added-packages`;
+const PRODUCTION_GROUPS = ["prod", "production"];
+
+/** The commands that install a project's dependencies, and the folders that they fill, in the order of their search. */
+export interface PythonInstall {
+  readonly commands: readonly Command[];
+  readonly folders: readonly string[];
+}
 
 /** The dependencies of a Python project, and the commands that install them. */
 export class PythonPackages {
-  /** uv if this machine has it. */
-  readonly installer: "uv" | "pip" = Bun.which("uv", { PATH: process.env["PATH"] ?? "" }) === null ? "pip" : "uv";
+  /** The name of the tool that knows the dependencies. */
+  readonly title: string;
+  readonly #tool: PythonTool | undefined;
+  readonly #installer: "uv" | "pip";
+  /** The direct dependencies. Those of Poetry's and Pipenv's own tables are only names. */
   readonly #requirements: readonly string[];
-  /** The file that the installer reads; undefined if it understands none of the project's files. */
+  /** The file that the install names; undefined if the installer understands none of the project's files. */
   readonly #file: string | undefined;
 
-  /** Throws INVALID_ARGUMENT if a file is malformed. */
+  /** Throws INVALID_ARGUMENT if a file is malformed, or has sources of packages that no build would follow. */
   constructor(private readonly project: ProjectFolder) {
     const listed = REQUIREMENTS_FILES.find((name) => project.hasFile(name));
-    const standard = this.#valueIn("pyproject.toml", "project.dependencies");
-    const isForUv = this.installer === "uv" && Array.isArray(standard) && !project.hasFile("poetry.lock");
-    this.#file = isForUv && project.hasFile("uv.lock") ? "uv.lock" : listed ?? (isForUv ? "pyproject.toml" : undefined);
-    const table = this.#valueIn("pyproject.toml", "tool.poetry.dependencies") ?? this.#valueIn("Pipfile", "packages");
-    if (listed !== undefined && listed === this.#file) this.#requirements = this.#linesOf(listed, new Set());
-    else if (Array.isArray(standard)) this.#requirements = standard.map(String);
-    else this.#requirements = Object.entries(table ?? {}).filter(([name]) => name !== "python").map(requirementOf);
+    const tool = this.#tool = findTool(project, listed !== undefined);
+    this.#installer = (tool === undefined ? hasProgram("uv") && !pipHasOwnIndex() : tool.program === "uv")
+      ? "uv"
+      : "pip";
+    this.title = tool?.title ?? this.#installer;
+    if (tool === undefined && listed !== undefined) {
+      this.#file = listed;
+      this.#requirements = this.#linesOf(listed, new Set());
+      return;
+    }
+    if (tool === undefined) assertNoOtherSources(project);
+    const standard = settingOf(project, "pyproject.toml", "project.dependencies");
+    this.#file = tool?.lock ?? (this.#installer === "uv" && Array.isArray(standard) ? "pyproject.toml" : undefined);
+    this.#requirements = tool?.program === "pipenv" ? namesIn(settingOf(project, "Pipfile", "packages")) : [
+      ...Array.isArray(standard) ? standard.map(String) : [],
+      ...tool?.program === "poetry" ? this.#poetryNames() : [],
+    ];
   }
 
   /** Whether the project lists a package. */
@@ -35,42 +60,32 @@ export class PythonPackages {
     return this.#requirements.some((line) => nameOf(line) === name);
   }
 
-  /** The commands that install the dependencies and `further` packages for a node's platform and Python. */
-  build(further: readonly string[], line: string): Command[] {
-    // uWSGI has no wheels and needs a compiler, so it is left out if another server runs the site.
-    const unused = when(this.has("uwsgi") && !line.includes("uwsgi"), "uwsgi");
-    const exported = `${BUILD_FOLDER}/requirements.txt`;
-    const file = this.#file === "uv.lock" ? exported : this.#file;
-    const missing = further.filter((line) => !this.has(nameOf(line)));
-    if (missing.length === 0 && this.#requirements.every((line) => /^\s*(?:#|$)/.test(line))) return [];
-    const listed = file === undefined ? this.#locked().filter((one) => !unused.includes(nameOf(one))) : ["-r", file];
-    const wanted = [...listed, ...missing];
-    const install = ["pip", "install", ...wanted, `--target=${PACKAGES_FOLDER}`, "--python-version={python}"];
-    if (this.installer === "pip") return [["python3", "-m", ...install, "--no-compile"]];
-    return [
-      ...when(file === exported, [
-        "uv",
-        "export",
-        "-q",
-        "--frozen",
-        "--no-dev",
-        "--no-emit-project",
-        ...unused.map((name) => `--no-emit-package=${name}`),
-        "-o",
-        exported,
-      ]),
-      ["uv", ...install, "--python-platform={python_platform}"],
-    ];
+  /** Installs the dependencies and `further` packages for a node's platform and Python. `line` starts the program. */
+  install(further: readonly string[], line: string): PythonInstall {
+    const missing = further.filter((name) => !this.has(name));
+    const isEmpty = this.#tool === undefined && this.#requirements.every((line) => /^\s*(?:#|$)/.test(line));
+    if (isEmpty && missing.length === 0) return { commands: [], folders: [] };
+    const listed = this.#file === undefined ? this.#requirements : ["-r", this.#file, ...this.#exportOptions(line)];
+    // An install with hashes refuses a package without one.
+    const isClosed = this.#tool !== undefined ||
+      this.#requirements.some((line) => /--hash\b|--require-hashes/.test(line));
+    if (!isClosed || missing.length === 0) {
+      return { commands: [this.#command([...listed, ...missing], PACKAGES_FOLDER)], folders: [PACKAGES_FOLDER] };
+    }
+    return {
+      commands: [this.#command(listed, PACKAGES_FOLDER), this.#command(missing, ADDED_FOLDER)],
+      folders: [PACKAGES_FOLDER, ADDED_FOLDER],
+    };
   }
 
   /** The user's remaining work on the dependencies. */
   todos(): Todo[] {
-    const version = this.#valueIn("pyproject.toml", "project.requires-python");
+    const version = settingOf(this.project, "pyproject.toml", "project.requires-python");
     return [
       ...versionTodos(this.project, "python3", { at: "pyproject.toml", version }),
+      ...this.#tool === undefined ? [] : toolTodos(this.project, this.#tool),
       ...when(this.#file === undefined && this.#requirements.length > 0, {
-        text:
-          `${this.installer} cannot read this project's list of dependencies, so [cell] build repeats it. Keep both up to date.`,
+        text: "pip cannot read this project's list of dependencies, so [cell] build repeats it. Keep both up to date.",
         isEssential: false,
       }),
       ...when(this.has("psycopg2"), {
@@ -80,42 +95,72 @@ export class PythonPackages {
     ];
   }
 
-  /** The requirements, each with its version from the lock file if that has exactly one. */
-  #locked(): string[] {
-    const locked = ["uv.lock", "poetry.lock"].flatMap((file) => this.#valueIn(file, "package")).filter(isTable);
-    return this.#requirements.map((line) => {
-      const found = locked.filter(({ name }) => name === nameOf(line));
-      if (found.length !== 1 || line.includes("@")) return line;
-      return line.replace(/^([\w.-]+(?:\[.*?\])?)[^;]*/, `$1==${found[0]!["version"]}`);
-    });
+  #command(wanted: readonly string[], folder: string): Command {
+    const install = ["pip", "install", ...wanted, `--target=${folder}`, "--python-version={python}"];
+    return this.#installer === "pip"
+      ? ["python3", "-m", ...install, "--no-compile"]
+      : ["uv", ...install, "--python-platform={python_platform}"];
+  }
+
+  #exportOptions(line: string): string[] {
+    if (this.#tool === undefined) return [];
+    return [
+      ...this.#tool.program === "poetry" ? this.#poetryGroups().map((group) => `--with=${group}`) : [],
+      // uWSGI has no wheels and needs a compiler, so it is left out if another server runs the site.
+      ...when(this.has("uwsgi") && !line.includes("uwsgi"), "--no-emit-package=uwsgi"),
+    ];
+  }
+
+  /** The groups in which a project of Poetry keeps what only its servers need. */
+  #poetryGroups(): string[] {
+    return PRODUCTION_GROUPS.filter((name) => settingOf(this.project, "pyproject.toml", `tool.poetry.group.${name}`));
+  }
+
+  #poetryNames(): string[] {
+    return ["tool.poetry", ...this.#poetryGroups().map((name) => `tool.poetry.group.${name}`)]
+      .flatMap((table) => namesIn(settingOf(this.project, "pyproject.toml", `${table}.dependencies`)));
   }
 
   #linesOf(file: string, seen: Set<string>): string[] {
     if (seen.has(file)) return [];
     seen.add(file);
     return (this.project.text(file) ?? "").split("\n").flatMap((line) => {
-      const included = /^-r\s*(\S+)/.exec(line)?.[1];
+      const included = /^(?:-r|--requirement)[=\s]*(\S+)/.exec(line)?.[1];
       return included === undefined ? line : this.#linesOf(join(dirname(file), included), seen);
     });
   }
+}
 
-  #valueIn(file: string, path: string): unknown {
-    const text = this.project.text(file) ?? "";
-    return attempting(`reading ${file}`, "INVALID_ARGUMENT", () => valueAt({ ...parseToml(text) }, path.split(".")));
-  }
+/** Whether the user has given pip an index. uv reads none of pip's settings, and would ask the public one instead. */
+function pipHasOwnIndex(): boolean {
+  const { PIP_CONFIG_FILE, VIRTUAL_ENV, XDG_CONFIG_HOME = join(homedir(), ".config") } = process.env;
+  const ofUser = [".pip", "Library/Application Support/pip"].map((name) => join(homedir(), name));
+  const files = ["/etc", "/etc/xdg/pip", join(XDG_CONFIG_HOME, "pip"), ...ofUser, ...VIRTUAL_ENV ? [VIRTUAL_ENV] : []]
+    .map((folder) => join(folder, "pip.conf"));
+  // pip reads no file at all if this one is /dev/null.
+  const read = PIP_CONFIG_FILE === "/dev/null" ? [] : [...files, ...PIP_CONFIG_FILE ? [PIP_CONFIG_FILE] : []];
+  return ["PIP_INDEX_URL", "PIP_EXTRA_INDEX_URL"].some((name) => process.env[name]) ||
+    read.some((path) => /^(?:extra[-_])?index[-_]url\b/m.test(textIfReadable(path) ?? ""));
+}
+
+function assertNoOtherSources(project: ProjectFolder): void {
+  const found = project.hasFile("pdm.lock")
+    ? "pdm.lock"
+    : ["tool.pdm.source", "tool.rye.sources"].find((key) => settingOf(project, "pyproject.toml", key) !== undefined);
+  if (found === undefined) return;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `the build would not follow ${found}, and take other packages from the public index. ` +
+      "Export the dependencies to requirements.txt, and import again",
+  );
+}
+
+/** The packages in a table of Poetry or Pipenv, without those that only an extra installs. */
+function namesIn(table: unknown): string[] {
+  return Object.entries(isTable(table) ? table : {})
+    .filter(([name, value]) => name !== "python" && !(isTable(value) && value["optional"])).map(([name]) => name);
 }
 
 function nameOf(requirement: string): string {
   return /^[\w.-]*/.exec(requirement.trim())![0].toLowerCase().replace(/[_.]/g, "-");
-}
-
-/** Translates a dependency of Poetry or Pipenv into pip's syntax. */
-function requirementOf([name, value]: [string, unknown]): string {
-  const { version, extras, git, path, url, rev, tag, branch } = isTable(value) ? value : { version: value };
-  // A private package must not be looked up by its name in the public index.
-  if (git !== undefined) return `${name} @ git+${git}@${rev ?? tag ?? branch ?? "HEAD"}`;
-  if (path !== undefined || url !== undefined) return String(url ?? `./${path}`);
-  const range = (typeof version === "string" ? version : "*").replace(/^\*$/, "").replace(/^(?=\d)/, "==")
-    .replace(/^\^((0\.\d+|\d+).*)/, ">=$1,==$2.*").replace(/^~((\d+(?:\.\d+)?).*)/, ">=$1,==$2.*");
-  return `${name}${Array.isArray(extras) ? `[${extras.join(",")}]` : ""}${range}`;
 }

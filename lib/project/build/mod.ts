@@ -10,8 +10,9 @@
  * (`own_folders.ts`). Turned down: building in a copy, which loses workspaces, relative paths and the tools' caches.
  *
  * **Cell installs nothing itself.** It describes the machine (`own_machine.ts`) in the terms of uv, pip, npm, go and
- * docker, and compares the result with that machine (`native_fit.ts`). For Python it has pip build the missing wheels
- * (`pip_sources.ts`), and makes the installed folder independent of this machine (`python_environment.ts`).
+ * docker, and compares the result with that machine (`native_fit.ts`). For Python it asks the tool of a lock file for
+ * its packages (`python_locks.ts`), has pip act as on the nodes (`pip_for_nodes.ts`), and makes the installed folder
+ * independent of this machine (`python_environment.ts`).
  */
 export {
   type BuildTarget,

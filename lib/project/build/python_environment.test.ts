@@ -61,8 +61,9 @@ describe.skipIf(lacksTools(PYTHON_VENV))("pip", () => {
       await publishSource(place, "tool", "helper");
       await publishSource(place, "helper");
       await Bun.$`python3 -m venv ${VENV}`.cwd(place.folder);
-      const { message } = await rejection(install(place, "absent==1.0", []));
-      expect(message).toContain("absent==1.0 has no wheel for the nodes' Python and platform");
+      const refusal: string[] = [];
+      await rejection(install(place, "absent==1.0", refusal));
+      expect(refusal).toContain("ERROR: No matching distribution found for absent==1.0");
 
       const lines: string[] = [];
       const moved = join(place.folder, "moved");
@@ -79,6 +80,20 @@ describe.skipIf(lacksTools(PYTHON_VENV))("pip", () => {
     },
     120_000,
   );
+});
+
+test.skipIf(lacksTools("python3"))("packages come after the standard library, and in their own order", async () => {
+  await using place = new TestHome();
+  for (const name of ["locked", "added"]) {
+    place.write(`${name}/a-1.dist-info/METADATA`, "");
+    place.write(`${name}/uuid.py`, "raise SystemExit('a backport')");
+    place.write(`${name}/pip.py`, `print("${name}")`);
+    place.write(`${name}/sitecustomize.py`, "print('brought')");
+    completeEnvironment(join(place.folder, name), "python3");
+  }
+  const env = { ...process.env, PYTHONPATH: ".:locked:added" };
+  const { stdout, stderr } = Bun.spawnSync(["python3", "-c", "import uuid, pip"], { env, cwd: place.folder });
+  expect(`${stdout}${stderr}`).toBe("brought\nlocked\n");
 });
 
 test("commands get the service's Python, and other files stay as they are", async () => {

@@ -21,8 +21,8 @@ import {
   setAside,
 } from "./own_folders.ts";
 import { ownMachine } from "./own_machine.ts";
-import { installWithPip, isPipInstall } from "./pip_sources.ts";
-import { completeEnvironment } from "./python_environment.ts";
+import { completeEnvironment, removeEnvironment } from "./python_environment.ts";
+import { installPython, pythonInstaller } from "./python_install.ts";
 import { type Command, placeholdersIn, type TargetCommands, targetCommands } from "./target_commands.ts";
 
 const ROOT = 0;
@@ -169,6 +169,9 @@ export async function buildHere(
   const ofTarget = targetCommands(perTarget, target, own);
   const { commands } = ofTarget;
   removeSavedImages(folder, commands);
+  // pip keeps the packages that it finds in its target, whatever their versions.
+  const ofPip = commands.filter((command) => pythonInstaller(command) === "pip");
+  for (const path of installedFolders(folder, ofPip)) removeEnvironment(path);
   for (const command of commands) {
     // An install for production would remove the user's tools.
     if (isNpmInstall(command) && installedFolders(folder, [command]).some((path) => existsSync(path))) continue;
@@ -185,15 +188,15 @@ async function run(
   launch: typeof start = start,
 ): Promise<void> {
   const { folder, python } = build;
-  if (isPipInstall(command) && "PIP_ONLY_BINARY" in target.env) {
-    const { tell, onOutput: print = (line) => void process.stderr.write(`${line}\n`) } = output;
-    await installWithPip(command, target, {
+  if (pythonInstaller(command) === undefined) await launch(build, command, target.env, output).ended;
+  else {
+    await installPython(command, target, {
       folder,
-      tell,
-      print,
-      run: async (command, env, onOutput) => await launch(build, command, env, { tell, onOutput }).ended,
+      tell: output.tell,
+      install: async (words, env) => await launch(build, words, env, output, { shown: command }).ended,
+      ask: async (words, stdoutFile) => await launch(build, words, {}, output, { stdoutFile }).ended,
     });
-  } else await launch(build, command, target.env, output).ended;
+  }
   const installed = resolve(folder, pipTarget(command) ?? ".");
   if (installed.startsWith(`${folder}/`)) completeEnvironment(installed, python);
 }
@@ -220,13 +223,21 @@ interface RunningCommand {
   readonly ended: Promise<void>;
 }
 
+interface StartOptions {
+  /** The command that messages name. @default the one that runs */
+  readonly shown?: Command;
+  /** Gets the command's stdout. @default the build's output */
+  readonly stdoutFile?: string | undefined;
+}
+
 function start(
   { folder, variables }: Build,
   command: Command,
   ofTarget: TargetCommands["env"],
   { tell, onOutput }: BuildOutput,
+  { shown = command, stdoutFile }: StartOptions = {},
 ): RunningCommand {
-  const text = command.join(" ");
+  const text = shown.join(" ");
   tell(`running ${text}`);
   const failed = (why: string): CellError => new CellError("FAILED_PRECONDITION", `[cell] build in ${folder}: ${why}`);
   const searchPath = `${folder}/node_modules/.bin:${process.env["PATH"] ?? ""}`;
@@ -241,7 +252,7 @@ function start(
     child = Bun.spawn([...command], {
       cwd: folder,
       env: { ...env, PWD: folder, PATH: searchPath },
-      stdio: ["ignore", output, output],
+      stdio: ["ignore", stdoutFile === undefined ? output : Bun.file(stdoutFile), output],
     });
   } catch (error) {
     throw failed(`${text} did not start: ${toCellError(error).message}`);
