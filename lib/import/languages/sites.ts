@@ -1,4 +1,5 @@
 /** The generators of static sites. */
+import { basename } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { NpmProject } from "./npm_project.ts";
 import { BUILD_FOLDER, type Command, type Language, type Recipe, when } from "./recipe.ts";
@@ -6,11 +7,15 @@ import { sourcesAtTop } from "./sources.ts";
 
 const SITE = `${BUILD_FOLDER}/site`;
 const ENVIRONMENT = `${BUILD_FOLDER}/mkdocs`;
-const HUGO_FILES = ["hugo", "config/_default/hugo", "config/_default/config", "config"].flatMap((name) =>
-  ["toml", "yaml", "yml", "json"].map((ending) => `${name}.${ending}`)
-)
+const HUGO_FILES = hugoFiles("hugo", "config/_default/hugo", "config/_default/config", "config")
   // A project of Nuxt may have this file with a `baseURL`, and the folders of Hugo too.
   .filter((file) => file !== "config.json");
+/** The files that may set `baseURL` for a build, the strongest first. */
+const HUGO_BASE_FILES = [...hugoFiles("config/production/hugo", "config/production/config"), ...HUGO_FILES];
+/** Matches a setting with which a site of Hugo gets its layouts or its address. */
+const HUGO_SETTING = /^(?:baseURL|theme)\b/im;
+const HUGO_MODULE = /^\s*\[\[module\.(?:imports|mounts)\]\]|^module:\s+(?:imports|mounts):/m;
+const HUGO_BASE = /(?:^baseURL|"baseURL")\s*[=:]\s*["']?([^\s"']*)/im;
 const REQUIREMENTS = ["docs/requirements.txt", "requirements-docs.txt", "requirements/docs.txt", "requirements.txt"];
 
 /** Sites of Hugo. */
@@ -19,16 +24,32 @@ export const HUGO: Language = { name: "hugo", markers: HUGO_FILES, imageBuild: /
 /** Sites of MkDocs. */
 export const MKDOCS: Language = { name: "mkdocs", markers: ["mkdocs.yml", "mkdocs.yaml"], recipe: mkdocs };
 
-function hugo(project: ProjectFolder): Recipe | undefined {
+function hugoFiles(...names: string[]): string[] {
+  return names.flatMap((name) => ["toml", "yaml", "yml", "json"].map((ending) => `${name}.${ending}`));
+}
+
+/** Any program may have a file `config`, so that name needs a second sign. */
+function isOfHugo(project: ProjectFolder): boolean {
   const file = HUGO_FILES.find((name) => project.hasFile(name))!;
-  // Any program may have a config.toml.
-  const hasPages = ["content", "layouts", "archetypes"].some((name) => project.hasFolder(name));
+  if (file !== basename(file) || file.startsWith("hugo")) return true;
   const text = project.text(file)!;
-  if (!file.includes("hugo") && !(hasPages && /^(?:baseURL|theme)\b|"baseURL"\s*:/im.test(text))) return undefined;
+  const layouts = ["layouts", ...project.list("themes").map((name) => `themes/${name}/layouts`)];
+  const hasTemplates = layouts.flatMap((folder) => project.list(folder))
+    .some((name) => /^(?:_default|_partials|(?:index|home|baseof|single|list)\.html)$/.test(name));
+  if (hasTemplates || HUGO_MODULE.test(text)) return true;
+  // A site of Zola has a `theme` and these folders too.
+  if (/^base_url\b/m.test(text)) return false;
+  return HUGO_SETTING.test(text) &&
+    ["content", "layouts", "archetypes", "themes"].some((name) => project.hasFolder(name));
+}
+
+function hugo(project: ProjectFolder): Recipe | undefined {
+  if (!isOfHugo(project)) return undefined;
   const emptyThemes = project.list("themes").filter((name) =>
     project.hasFolder(`themes/${name}`) && project.list(`themes/${name}`).length === 0
   );
-  const base = /(?:^baseURL|"baseURL")\s*[=:]\s*["']?([^\s"']*)/im.exec(text)?.[1] ?? "/";
+  const file = HUGO_BASE_FILES.find((name) => HUGO_BASE.test(project.text(name) ?? ""));
+  const base = file === undefined ? "/" : HUGO_BASE.exec(project.text(file)!)![1]!;
   return {
     ...site(project, "Hugo", [
       ...project.hasFile("package.json") ? new NpmProject(project).preparation() : [],
