@@ -117,6 +117,7 @@ test.each<[string, Files, string[]]>([
   }, [
     "pip install -r poetry.lock --target",
     "must  The build asks Poetry to export poetry.lock",
+    "may  The build adds the newest gunicorn",
     'PYTHONPATH = ".:.cell-build/site-packages:.cell-build/added-packages"',
     "gunicorn app:create_app()",
     "app:create_app db upgrade",

@@ -63,6 +63,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     http: {},
     todos: [
       ...packages.todos(),
+      ...install.todos ?? [],
       ...server?.todos ?? [],
       ...fixedPortTodos(sources.filter(({ path }) => line.endsWith(` ${path}`)), /\.run\(/, 'int(os.environ["PORT"])'),
     ],

@@ -20,6 +20,7 @@ const PRODUCTION_GROUPS = ["prod", "production"];
 export interface PythonInstall {
   readonly commands: readonly Command[];
   readonly folders: readonly string[];
+  readonly todos?: readonly Todo[];
 }
 
 /** The dependencies of a Python project, and the commands that install them. */
@@ -75,6 +76,12 @@ export class PythonPackages {
     return {
       commands: [this.#command(listed, PACKAGES_FOLDER), this.#command(missing, ADDED_FOLDER)],
       folders: [PACKAGES_FOLDER, ADDED_FOLDER],
+      todos: [{
+        text:
+          `The build adds the newest ${missing.join(", ")}, and checks no hash. To pin the version, add it to the ` +
+          "project's dependencies.",
+        isEssential: false,
+      }],
     };
   }
 
