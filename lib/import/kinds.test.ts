@@ -131,6 +131,7 @@ test.each<[string, Files, string[]]>([
     "pyproject.toml": '[project]\ndependencies = ["house"]\n[tool.uv.sources]\nhouse = { index = "ours" }',
     "app.py": "app = Flask(__name__)",
   }, ["uv pip install -r uv.lock", "must  The build asks uv"]],
+  ["a uv.toml", { "pyproject.toml": "[project]", "uv.toml": "", "app.py": "app = Flask(__name__)" }, ["-r uv.lock"]],
   ["Django with WhiteNoise", {
     ...DJANGO,
     "env/pyvenv.cfg": "",

@@ -11,6 +11,8 @@ export interface PythonTool {
   readonly lock: string;
   /** The file of its settings, and those of its keys that no other tool understands. */
   readonly settings: readonly [file: string, ...keys: string[]];
+  /** A further file of settings, which may name indexes. */
+  readonly ownFile?: string;
   /** The commands that install the tool. */
   readonly setup: readonly string[];
 }
@@ -20,6 +22,7 @@ const TOOLS: readonly PythonTool[] = [{
   program: "uv",
   lock: "uv.lock",
   settings: ["pyproject.toml", ...["sources", "index", "index-url", "extra-index-url"].map((key) => `tool.uv.${key}`)],
+  ownFile: "uv.toml",
   setup: ["pipx install uv"],
 }, {
   title: "Poetry",
@@ -37,7 +40,8 @@ const TOOLS: readonly PythonTool[] = [{
 
 /** The tool whose lock file the project has. Else, unless it `hasRequirements`, the one whose settings it has. */
 export function findTool(project: ProjectFolder, hasRequirements: boolean): PythonTool | undefined {
-  const isConfigured = ({ settings: [file, ...keys] }: PythonTool): boolean =>
+  const isConfigured = ({ settings: [file, ...keys], ownFile }: PythonTool): boolean =>
+    ownFile !== undefined && project.hasFile(ownFile) && project.hasFile(file) ||
     keys.some((key) => settingOf(project, file, key) !== undefined);
   const locked = TOOLS.filter(({ lock, settings: [file] }) => project.hasFile(lock) && project.hasFile(file));
   // A project that has changed its tool may still have the old lock file.

@@ -50,6 +50,12 @@ export async function exportLock(lock: string, request: LockRequest, tools: Tool
     throw new CellError("INVALID_ARGUMENT", `[cell] build: install ${lock} with \`${right} install -r ${lock}\``);
   }
   if (lock === "uv.lock") return [await exportUrls(request, tools)];
+  if (lock === "Pipfile.lock" && !existsSync(join(tools.folder, lock))) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `[cell] build in ${tools.folder}: there is no ${lock}. Run: pipenv lock`,
+    );
+  }
   const exported = join(scratch, "exported.txt");
   const chosen = options.filter((option) => !option.startsWith(OMITTED));
   if (lock === "Pipfile.lock") await tools.ask(["pipenv", "requirements", "--hash", ...chosen], exported);

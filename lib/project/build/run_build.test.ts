@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { on } from "node:events";
 import { chownSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { rejection } from "../../base/testing/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { BuildStage } from "../../package/mod.ts";
 import { buildFor, buildHere, buildOnce, readBuild } from "./mod.ts";
@@ -42,6 +43,17 @@ test("the user's node_modules come back after a killed build, and after a failed
   });
   await expect(failing).rejects.toThrow("another build runs there");
   expect([modules(), readdirSync(folder)]).toEqual([["mine"], ["cell.toml"]]);
+});
+
+test.each([
+  ["pip", "Pipfile.lock", "Run: pipenv lock"],
+  ["pip", "uv.lock", "with `uv pip install -r uv.lock`"],
+  ["uv pip", "poetry.lock", "with `python3 -m pip install -r poetry.lock`"],
+])("%s is not started for %s, which it could not install", async (installer, lock, advice) => {
+  await using place = new TestHome();
+  const build = [[...installer.split(" "), "install", "-r", lock, "--target=vendor"]];
+  const folder = dirname(place.write("shop/cell.toml", `[cell]\nbuild = ${JSON.stringify(build)}`));
+  expect((await rejection(buildHere(readBuild(folder, SILENT), SILENT))).message).toContain(advice);
 });
 
 test.each([".", "src", "../other"])("pip's target cannot be %s", async (target) => {
