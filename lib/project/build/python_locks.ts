@@ -62,7 +62,7 @@ export async function exportLock(lock: string, request: LockRequest, tools: Tool
   else {
     await tools.ask(["poetry", "export", "--with-credentials", `--output=${exported}`, ...chosen]).catch((error) => {
       const failure = toCellError(error);
-      const advice = "Poetry 2 exports its lock file only after: poetry self add poetry-plugin-export";
+      const advice = "If Poetry lacks the command export, add it: poetry self add poetry-plugin-export";
       throw amended(failure, { message: `${failure.message}.\n${advice}` });
     });
   }
