@@ -1,6 +1,6 @@
-import { addressPrefix } from "../../base/mod.ts";
 import { addressesOf, isLocal, partsOf, type ProgramFacts } from "../evidence/mod.ts";
 import type { Database } from "./databases.ts";
+import { partValues } from "./part_variables.ts";
 import type { Variables } from "./url_variables.ts";
 
 /**
@@ -8,14 +8,7 @@ import type { Variables } from "./url_variables.ts";
  * and its neighbours. `url` is the template of the usual URL.
  */
 export function laptopVariables(database: Database, service: string, facts: ProgramFacts, url: string): Variables {
-  const prefix = addressPrefix(service);
-  const parts = {
-    host: `\${${prefix}HOST}`,
-    port: `\${${prefix}PORT}`,
-    user: database.user || "default",
-    password: `\${${database.secret}}`,
-    database: database.path,
-  };
+  const parts = partValues(database, service);
   const addresses = addressesOf(facts).filter((one) =>
     one.engine?.added === database.name && (isLocal(one) || !one.host.includes(".")) && !one.name.includes("TEST")
   );
@@ -30,8 +23,7 @@ export function laptopVariables(database: Database, service: string, facts: Prog
     for (const part of ["port", "password"] as const) {
       if (![...found.values()].includes(part)) found.set(address.name.replace(/HOST$/, part.toUpperCase()), part);
     }
-    return [...found].map(([name, part]) => [name, parts[part]]);
+    return [...found].map(([name, part]) => [name, parts[part]!]);
   });
-  // A template cannot refer to its own variable. The service gets that from `uses`.
-  return Object.fromEntries(entries.filter(([name, text]) => text !== `\${${name}}`));
+  return Object.fromEntries(entries);
 }

@@ -116,6 +116,7 @@ test("a failed write restores all files", () => {
 
 test.each<[string, Files, string, RegExp]>([
   ["postgres", { "go.mod": "require github.com/lib/pq" }, "DATABASE_URL", /^postgresql:.*\?sslmode=disable$/],
+  ["postgres", { "main.go": 'os.Getenv("SHOP_DB_DSN")' }, "SHOP_DB_DSN", /^postgresql:/],
   ["postgres", { "db.js": "process.env.POSTGRES_URL" }, "POSTGRES_URL", /^postgresql:/],
   ["postgres", { "requirements.txt": "django\npsycopg", "manage.py": "" }, "DATABASE_URL", /^postgresql:.*postgres$/],
   ["postgres", { "requirements.txt": "Flask-SQLAlchemy\npsycopg2-binary" }, "DATABASE_URL", /^postgresql\+psycopg2:/],
@@ -137,11 +138,57 @@ test.each<[Files, RegExp[]]>([
   [{ "app.js": "process.env.DATABASE_URL" }, []],
   [{ "app.js": "// DATABASE_URL" }, [/no code of shop that reads DATABASE_URL/]],
   [{ "requirements.txt": "Django", "shop/settings.py": "DATABASES = {}" }, [/dj-database-url/, /psycopg\[binary\]/]],
+  [{ "app.js": "process.env.DB_HOST" }, [/no variable for the port and the password/]],
+  [{ "app.py": 'DB_HOST = "localhost"' }, [/no code of shop that reads DATABASE_URL/]],
   [{ "options.go": '"DATABASE_URL", "RUN_MIGRATIONS"' }, [/no tables/]],
   [{ "pom.xml": "springframework", "src/main/resources/application-postgres.properties": "" }, [/has a profile/]],
 ])("the steps that are left for %j", (files, steps) => {
   const { todos } = add(project({ "cell.toml": PROGRAM, ...files }));
   expect(todos.map(({ text }) => text)).toEqual(steps.map((step) => expect.stringMatching(step)));
+});
+
+test.each<[string, Files, Record<string, string>]>([
+  ["postgres", {
+    "db.go": ["HOST", "PORT", "USERNAME", "PASSWORD", "DATABASE", "SSLMODE"]
+      .map((part) => `os.Getenv("SHOP_DB_${part}"); os.Getenv("SHOP_LEGACY_DB_${part}")`).join("\n"),
+  }, {
+    SHOP_DB_HOST: "${SHOP_POSTGRES_HOST}",
+    SHOP_DB_PORT: "${SHOP_POSTGRES_PORT}",
+    SHOP_DB_USERNAME: "postgres",
+    SHOP_DB_PASSWORD: "${POSTGRES_APP_PASSWORD}",
+    SHOP_DB_DATABASE: "postgres",
+    SHOP_DB_SSLMODE: "disable",
+  }],
+  ["postgres", {
+    "config.py": "class Config(BaseSettings):\n  postgres_server: str\n  postgres_port: int\n  postgres_password: str",
+  }, {
+    POSTGRES_SERVER: "${SHOP_POSTGRES_HOST}",
+    POSTGRES_PORT: "${SHOP_POSTGRES_PORT}",
+    POSTGRES_PASSWORD: "${POSTGRES_APP_PASSWORD}",
+  }],
+  ["mariadb", {
+    "constants.php": "getenv('DB_DRIVER') . getenv('DB_HOSTNAME') . getenv('DB_PORT') . getenv('MYSQL_PASSWORD');\n" +
+      "getenv('MONGO_DB_HOST') . getenv('PGHOST') . getenv('MYSQL_ROOT_PASSWORD') . getenv('SMTP_HOST');",
+  }, {
+    DB_DRIVER: "mysql",
+    DB_HOSTNAME: "${SHOP_MARIADB_HOST}",
+    DB_PORT: "${SHOP_MARIADB_PORT}",
+    MYSQL_PASSWORD: "${MARIADB_APP_PASSWORD}",
+  }],
+  ["redis", { "a.js": "const { REDIS_ADDR, REDIS_PW, DB_HOST } = process.env;" }, {
+    REDIS_ADDR: "${SHOP_REDIS_HOST}:${SHOP_REDIS_PORT}",
+    REDIS_PW: "${REDIS_APP_PASSWORD}",
+  }],
+])("%s is in the variables that %j reads", (database, files, expected) => {
+  const { clients: [client], todos } = add(project({ "cell.toml": PROGRAM, ...files }), database);
+  const others = Object.entries(client!.config.env!).filter(([name]) => !name.endsWith("_URL"));
+  expect(Object.fromEntries(others.map(([name, value]) => [name, templateIn(value) ?? value]))).toEqual(expected);
+  expect(todos).toEqual([]);
+});
+
+test("the parts of a connection to another server stay together", () => {
+  const files = { "a.js": "env.DB_HOST; env.DB_PORT", ".env": "DB_HOST=db.example.com" };
+  expect(add(project({ "cell.toml": PROGRAM, ...files })).clients[0]!.variables).toEqual(["DATABASE_URL"]);
 });
 
 test("a cell.toml that is a link is not written through", () => {

@@ -6,12 +6,13 @@ import { dataSettings, portSettings, serverOf } from "../compose/mod.ts";
 import { ProjectFolder, SERVICES_FOLDER, setting, type Todo, tomlText } from "../proposal/mod.ts";
 import type { Database } from "./databases.ts";
 import { type FileChange, newFile, withItem, withSetting } from "./file_change.ts";
+import { partsReadBy } from "./part_variables.ts";
 import { ProgramSigns } from "./program_signs.ts";
 import { type Client, programSteps } from "./program_steps.ts";
 import { readTargetApp, refusal, type TargetApp, type TargetService } from "./target_app.ts";
 import { urlVariables } from "./url_variables.ts";
 import { laptopVariables } from "./laptop_variables.ts";
-import { readProgramFacts } from "../evidence/mod.ts";
+import { addressesOf, isLocal, readProgramFacts } from "../evidence/mod.ts";
 
 /** A service that gets the database, with its new settings. */
 export interface ConnectedService extends Pick<Client, "name" | "file" | "config"> {
@@ -111,14 +112,24 @@ function connect(
   service: string,
 ): Client & { change: FileChange } {
   const program = new ProgramSigns(source);
-  const usual = urlVariables(database, service, program);
   const facts = readProgramFacts(new ProjectFolder(app.folder), [relative(app.folder, source) || "."]);
-  const variables = { ...usual, ...laptopVariables(database, service, facts, Object.values(usual)[0]!), ...usual };
+  // Secrets would hide some parts of the new connection, and the others would break the one to that server.
+  const parts = partsReadBy(program, database);
+  const hasFarHost = !facts.isExample &&
+    addressesOf(facts).some((one) => parts.get(one.name) === "host" && !isLocal(one) && one.host.includes("."));
+  const usual = Object.entries(urlVariables(database, service, program))
+    .filter(([variable]) => !hasFarHost || (parts.get(variable) ?? "url") === "url");
+  const ofLaptop = Object.entries(laptopVariables(database, service, facts, usual[0]![1]));
+  const variables = Object.fromEntries([...usual, ...ofLaptop, ...usual]);
+  // A template cannot refer to its own variable. The service gets that from `uses`.
+  const written = Object.entries(variables).filter(([key, text]) =>
+    text !== `\${${key}}` && text !== before.env?.[key]
+  );
   const isConnected = Object.values(before.env ?? {}).some((value) => templateIn(value)?.includes(database.secret));
   let change = withItem(file, ["cell", "uses"], service);
   if (!isConnected) {
-    assertNoUrl(app, file, before, [...Object.keys(variables), ...database.variables]);
-    for (const [key, value] of Object.entries(variables)) {
+    assertNoUrl(app, file, before, [...written.map(([key]) => key), ...database.variables]);
+    for (const [key, value] of written) {
       change = withSetting(change, ["cell", "env", key], value.includes("${") ? { template: value } : value);
     }
   }

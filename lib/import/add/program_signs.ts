@@ -3,6 +3,7 @@ import { positionOf, readSources, type Source } from "../languages/mod.ts";
 import { ProjectFolder } from "../proposal/mod.ts";
 
 const CODE = /\.(?:py|go|[cm]?[jt]sx?|prisma|rb|php|rs|exs?|java|kt|properties|sh)$|(?:database|application)\.ya?ml$/;
+const READS_ENVIRONMENT = /env|\bconfig\(|\bconfigService\b|\$\{/i;
 const DEPENDENCY_FILES = {
   python: /^(?:requirements.*\.(?:txt|in)|pyproject\.toml|Pipfile|setup\.(?:py|cfg))$/,
   go: /^go\.mod$/,
@@ -41,6 +42,15 @@ export class ProgramSigns {
   /** Whether the sources have this word. */
   mentions(variable: string): boolean {
     return this.find(new RegExp(`\\b${variable}\\b`)) !== undefined;
+  }
+
+  /** The names in capitals in the sources that read the environment, and the fields of Pydantic's settings. */
+  variables(): string[] {
+    const names = this.#sources.flatMap(({ text }) => [
+      ...READS_ENVIRONMENT.test(text) ? text.match(/\b[A-Z][A-Z\d_]{2,63}\b/g) ?? [] : [],
+      ...text.includes("BaseSettings") ? text.toUpperCase().match(/(?<=^[ \t]{1,8})\w+(?=:)/gm) ?? [] : [],
+    ]);
+    return [...new Set(names)];
   }
 
   /** Whether the service's folder has this file. */

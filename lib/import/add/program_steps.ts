@@ -1,6 +1,7 @@
 import type { ServiceConfig } from "../../package/mod.ts";
 import type { Todo } from "../proposal/mod.ts";
 import type { Database } from "./databases.ts";
+import { type Part, partsReadBy } from "./part_variables.ts";
 import type { ProgramSigns } from "./program_signs.ts";
 import { type Variables } from "./url_variables.ts";
 import { PYTHON_DRIVERS } from "../evidence/mod.ts";
@@ -27,10 +28,13 @@ export function programSteps(database: Database, client: Client): Todo[] {
   return [unreadUrl, missingDriver, missingTables, springProfile].flatMap((step) => step(database, client) ?? []);
 }
 
-function unreadUrl({ scheme }: Database, { name, file, program, variables }: Client): Todo | undefined {
+function unreadUrl(database: Database, { name, file, program, variables }: Client): Todo | undefined {
   const variable = Object.keys(variables)[0]!;
+  const parts = [...partsReadBy(program, database)].filter(([one]) => one in variables).map(([, part]) => part);
   if (variable.startsWith("SPRING_") || program.mentions(variable) || program.find(READS_URL)) return undefined;
-  const at = scheme === "redis" ? undefined : program.find(/^DATABASES\b/m);
+  if (parts.includes("url")) return undefined;
+  if (parts.length > 0) return unreadParts(name, parts);
+  const at = database.scheme === "redis" ? undefined : program.find(/^DATABASES\b/m);
   if (at === undefined) {
     const text =
       `Found no code of ${name} that reads ${variable}. Read it there, or change the template in ${file} to ` +
@@ -45,6 +49,14 @@ function unreadUrl({ scheme }: Database, { name, file, program, variables }: Cli
     lines: ["import dj_database_url", 'DATABASES["default"] = dj_database_url.config() or DATABASES["default"]'],
     isEssential: true,
   };
+}
+
+function unreadParts(name: string, parts: readonly Part[]): Todo | undefined {
+  const read = parts.map((part) => part === "address" ? "port" : part);
+  const unread = (["port", "password"] as const).filter((part) => !read.includes(part)).map((part) => `the ${part}`);
+  const text = `${name} reads the host of its database, but no variable for ${unread.join(" and ")}. ` +
+    "Have it read one that is named like that of the host, and add it below [cell.env]: cell help guide secrets";
+  return unread.length === 0 ? undefined : { text, isEssential: true };
 }
 
 function missingDriver({ scheme, title }: Database, { name, program }: Client): Todo | undefined {

@@ -1,5 +1,6 @@
 import { addressPrefix } from "../../base/mod.ts";
 import type { Database } from "./databases.ts";
+import { partsReadBy, partVariables } from "./part_variables.ts";
 import type { ProgramSigns } from "./program_signs.ts";
 import { PYTHON_DRIVERS } from "../evidence/mod.ts";
 
@@ -35,11 +36,13 @@ export function urlVariables(database: Database, service: string, program: Progr
   const password = `\${${secret}}`;
   const address = `\${${prefix}HOST}:\${${prefix}PORT}`;
   const rest = `://${user}:${password}@${address}/${path}`;
-  const variable = variables.find((name) => program.mentions(name)) ?? variables[0];
+  const variable = variables.find((name) => program.mentions(name)) ??
+    [...partsReadBy(program, database)].find(([, part]) => part === "url")?.[0] ?? variables[0];
   const connection = { database, program, variable, password, address, rest };
   // Go's lib/pq insists on TLS by default. The connection is local, and Cell encrypts it between nodes.
   const query = scheme === "postgresql" ? "?sslmode=disable" : "";
-  return CLIENTS.map((client) => client(connection)).find(Boolean) || { [variable]: scheme + rest + query };
+  const ofUrl = CLIENTS.map((client) => client(connection)).find(Boolean) || { [variable]: scheme + rest + query };
+  return { ...ofUrl, ...partVariables(database, service, program) };
 }
 
 function spring({ database, program, password, address, rest }: Connection): Variables | false {

@@ -70,9 +70,10 @@ export function connect(facts: ProgramFacts, situation: Situation): Connection {
     const isFirst = peers.find(({ port }) => port === peer.port) === peer;
     const guessed = engine && isFirst ? usual(engine, peer, facts) : {};
     for (const [name, text] of Object.entries(guessed)) templates[name] ??= text;
-    const [first] = Object.keys(guessed);
-    const isRead = first !== undefined &&
-      (first.startsWith("SPRING_") || new ProgramSigns(facts.folder).mentions(first));
+    const read = engine ? new ProgramSigns(facts.folder).variables() : [];
+    const isRead = Object.entries(guessed).some(([name, text]) =>
+      name.startsWith("SPRING_") || (text.includes("HOST}") && read.includes(name))
+    );
     if (!isRead) todos.push(unknownVariable(peer, Object.keys(guessed)));
   }
   const stranded = addresses.filter((one) => isLocal(one) && !peerAt(one, peers) && !one.name.includes("TEST"));
