@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { filledTemplates, templateValue } from "./mod.ts";
+import { filledTemplates, ownAddress, templateValue, withOwnAddress } from "./mod.ts";
 
 const VALUES = { P: "a@b/$&%'${H}", H: "db:5432" };
 const ENCODED = "a%40b%2F%24%26%25%27%24%7BH%7D";
@@ -19,4 +19,15 @@ test.each([
 
 test("a missing value is named", () => {
   expect(() => filledTemplates({ URL: templateValue("${constructor}") })).toThrow("URL needs constructor");
+});
+
+test.each([
+  ["{host}:{port}", "0.0.0.0:81"],
+  ["{host}", "0.0.0.0"],
+  ["$1 ${A} {port}", "$1 ${A} 81"],
+  [templateValue("${A}:{port}"), "a:81"],
+  ["{host} {message}", undefined],
+  ["${port}", undefined],
+])("the own address in %j", (value, filled) => {
+  expect(filledTemplates({ B: withOwnAddress(value) }, { A: "a", ...ownAddress("0.0.0.0", 81) })["B"]).toBe(filled!);
 });

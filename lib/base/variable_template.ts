@@ -10,6 +10,11 @@ const MARK = "\x1Fcell-template-1\x1F";
 /** Matches `$$`, `${NAME}`, `${NAME:0:LENGTH}`, and the start of a malformed reference. */
 const TOKEN = /\$\$|\$\{(?:([A-Za-z_]\w*)(?::0:([1-9]\d*))?\})?/g;
 
+/** Matches `{host}` and `{port}` in a template, and the tokens whose braces are no placeholders. */
+const PLACEHOLDER = /\$\$|\$\{\w+\}|\{(host|port)\}/g;
+/** The names for which the two placeholders stand. No secret has such a name. */
+const OWN_ADDRESS = { host: "CELL_OWN_HOST", port: "CELL_OWN_PORT" } as const;
+
 type Variables = Readonly<Record<string, string | undefined>>;
 
 /** Returns the value that stands for a template. */
@@ -20,6 +25,28 @@ export function templateValue(template: string): string {
 /** Returns the template for which a value stands, or undefined for a plain value. */
 export function templateIn(value: string | undefined): string | undefined {
   return value?.startsWith(MARK) ? value.slice(MARK.length) : undefined;
+}
+
+/**
+ * Turns a value with `{port}` into a template for the instance's own address. `{host}` counts only beside `{port}` or as
+ * the whole value, because formats of logs and URLs often have it.
+ */
+export function withOwnAddress(value: string): string {
+  const template = templateIn(value) ?? value.split("$").join("$$");
+  if (!/(?<!\$)\{port\}|^\{host\}$/.test(template)) return value;
+  return templateValue(
+    template.replace(PLACEHOLDER, (all, part?: "host" | "port") => part ? `\${${OWN_ADDRESS[part]}}` : all),
+  );
+}
+
+/** The values of `{host}` and `{port}` for `filledTemplates`. A task has no port, and 0 leads to no other server. */
+export function ownAddress(host: string = "127.0.0.1", port: number | string = 0): Record<string, string> {
+  return { [OWN_ADDRESS.host]: host, [OWN_ADDRESS.port]: String(port) };
+}
+
+/** Whether a value is a template with the instance's own address. */
+export function hasOwnAddress(value: string): boolean {
+  return namesInTemplate(templateIn(value) ?? "").some((name) => name in ownAddress());
 }
 
 /** Returns the variables that are not templates. */

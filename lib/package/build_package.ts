@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
-import { type AppNames, CellError, shortName, templateIn } from "../base/mod.ts";
+import { type AppNames, CellError, hasOwnAddress, shortName, templateIn } from "../base/mod.ts";
 import { assertUserServiceName } from "../host/home/mod.ts";
 import type { Schema } from "../schema/mod.ts";
 import { problemLines, type ReadResult } from "../schema/typescript/mod.ts";
@@ -289,6 +289,7 @@ async function store(
     ...(isExclusive && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(isForDeploy && hasTemplates && { hasTemplates }),
+    ...(isForDeploy && Object.values(config.env ?? {}).some(hasOwnAddress) && { hasPortTemplate: true }),
     ...(isForDeploy && hasConfig && { variables: lineFingerprints(config.env) }),
     ...(generatedSecrets.length > 0 && { generatedSecrets }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),

@@ -33,3 +33,19 @@ test("a failed deploy names the import, after which the project runs", async () 
   await node.ok(["deploy", "shop"]);
   expect((await node.ok(["exec", "jobs", "--", "cat", "state"])).stdout).toBe("migrated\n");
 });
+
+test("a program that takes its port from a variable of its own gets {port} there", async () => {
+  await using node = new ClusterNode("node");
+  await node.up();
+  node.write(
+    "shop/a.cjs",
+    'const [host, port] = process.env.LISTEN.split(":");\nrequire("http").createServer((_, r) => r.end()).listen(port, host);',
+  );
+  node.write(
+    "shop/cell.toml",
+    '[cell]\ncommand = ["node", "a.cjs"]\nbefore_release = ["printenv", "LISTEN"]\n' +
+      '[cell.env]\nLISTEN = "{host}:{port}"\n[cell.http]',
+  );
+  await node.ok(["deploy", "shop"]);
+  expect((await node.ok(["exec", "shop", "--", "printenv", "LISTEN"])).stdout).toBe("127.0.0.1:0\n");
+});

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import { filledTemplates, logFailure, plainVariables, SECOND, withSecretWords } from "../../base/mod.ts";
+import { filledTemplates, logFailure, ownAddress, plainVariables, SECOND, withSecretWords } from "../../base/mod.ts";
 import { FIRST_FILE, type Launch, removeTree, type ResourceLimits, USUAL_SUBNET } from "../../host/sandbox/mod.ts";
 import { anonymousFile, ownsDevices, type ProcessEntry, seccompFilter } from "../../host/sys/mod.ts";
 import { mountProc, remountDevicesReadOnly } from "../../host/sys/namespaces/mod.ts";
@@ -351,12 +351,13 @@ export class Container {
     // The service's variables replace the addresses, because images give HOST and DB_HOST meanings of their own.
     const { PORT } = this.addresses;
     const chosenPort = this.port === undefined && PORT !== undefined && { PORT };
+    const own = ownAddress("0.0.0.0", this.settings.port ?? PORT);
     const env = {
       ...defaults,
       ...this.order.config.env,
       ...this.settings.hasPortVariables !== false && this.addresses,
       ...this.order.env,
-      ...filledTemplates(this.order.env, { ...this.addresses, ...plainVariables(this.order.env) }),
+      ...filledTemplates(this.order.env, { ...this.addresses, ...plainVariables(this.order.env), ...own }),
       ...chosenPort,
       ...ofRun,
     };

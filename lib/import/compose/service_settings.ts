@@ -1,4 +1,4 @@
-import { abbreviatedList, MINUTE, orElse, toCellError } from "../../base/mod.ts";
+import { abbreviatedList, MINUTE, orElse, toCellError, withOwnAddress } from "../../base/mod.ts";
 import type { ValueType } from "../../host/toml/mod.ts";
 import { parseImageReference } from "../../image/format/mod.ts";
 import { CELL_KEYS } from "../../package/mod.ts";
@@ -208,6 +208,9 @@ function variableSettings({ passwords, notes }: Context, service: Service, trans
       ? { template: passwords.replace(text.split("$").join("$$"), (one) => references.get(one) ?? "") }
       : passwords.replace(text, () => "");
     const problem = problemOf(CELL_KEYS.service.env.type, { [name]: value });
+    if (withOwnAddress(text) !== text) {
+      notes.demand(at, `${service.name}: Cell replaces {host} and {port} in ${name}. To keep them, make it a secret`);
+    }
     // A malformed name is often `- NAME: VALUE` in quotes, whose value may be a password.
     if (problem !== undefined) {
       notes.demand(

@@ -78,7 +78,7 @@ export function portTodos(sources: readonly Source[], listens: RegExp, expressio
   if (todos.length > 0 || sources.some(({ text }) => READS_PORT.test(text))) return todos;
   return todoAt(sources, listens, {
     text: "Found no code that reads PORT, and Cell gives each instance its own. If the program has an option or a " +
-      "variable for it, pass {port} in [cell] command. Otherwise listen at:",
+      "variable for it, pass {port} in [cell] command or [cell.env]. Otherwise listen at:",
     lines: [expression],
     isEssential: true,
   });

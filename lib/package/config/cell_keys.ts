@@ -180,7 +180,7 @@ export const CELL_KEYS = {
         parse: (text, before: string[] = []) => [...before, text],
       },
       doc:
-        "Environment variables, also written as the table `[cell.env]`. They are not part of the package. A value may be a [template](../cluster/secrets.md#templates).",
+        "Environment variables, also written as the table `[cell.env]`. They are not part of the package. A value may have [`{port}`](../services/programs.md#what-a-program-must-do), or be a [template](../cluster/secrets.md#templates).",
     }),
     secrets: cellKey("cell.secrets", "0.1.0", listOf(SECRET_NAME), {
       doc: "The secrets that the service needs. A deploy changes nothing while one of them is not set.",

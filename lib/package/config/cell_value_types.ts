@@ -8,6 +8,7 @@ import {
   templateValue,
   TIMER_MS_MAX,
   toCellError,
+  withOwnAddress,
 } from "../../base/mod.ts";
 import { assertUserServiceName, INSTANCES_MAX } from "../../host/home/mod.ts";
 import {
@@ -62,7 +63,7 @@ export const ENVIRONMENT: ValueType<Record<string, string>> = {
   read(value) {
     if (!isTable(value)) return undefined;
     const variables = readEntries(value, (name, found) => {
-      const text = variableValue(name, found);
+      const text = withOwnAddress(variableValue(name, found));
       checkEnvironment({ [name]: text }, "setting it");
       return [name, text];
     });

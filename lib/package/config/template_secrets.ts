@@ -1,4 +1,4 @@
-import { addressPrefix, isHiddenFromTemplates, namesInTemplate, templateIn } from "../../base/mod.ts";
+import { addressPrefix, isHiddenFromTemplates, namesInTemplate, ownAddress, templateIn } from "../../base/mod.ts";
 import type { KeyReader } from "../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
@@ -13,7 +13,8 @@ const OF_BACKUP = /^(?:AWS|S3)_(?:ACCESS_KEY_ID|SECRET_ACCESS_KEY|SESSION_TOKEN|
  */
 export function templateSecrets(reader: KeyReader, env: Readonly<Record<string, string>> = {}): string[] {
   const { uses } = reader.read(CELL_KEYS.program);
-  const addresses = uses.map(addressPrefix).flatMap((prefix) => [`${prefix}HOST`, `${prefix}PORT`]);
+  const addresses = uses.map(addressPrefix).flatMap((prefix) => [`${prefix}HOST`, `${prefix}PORT`])
+    .concat(Object.keys(ownAddress()));
   return Object.entries(env).flatMap(([variable, value]) => {
     const template = templateIn(value);
     if (template === undefined) return [];

@@ -95,3 +95,8 @@ test("an older node is refused failover_after by name", () => {
   expect(versionNeeds(manifest).at(-1)!.refusal).toContain("too old for failover_after");
   expect(formatOf(manifest)).toBe(9);
 });
+
+test("a node of 0.4.0 gets no release with {port} in a variable", () => {
+  const needs = versionNeeds(manifestOf('[cell]\ncommand = ["a"]', { hasTemplates: true, hasPortTemplate: true }));
+  expect(needs.at(-1)!.condition).toBe("_format10=1");
+});

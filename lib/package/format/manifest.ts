@@ -79,6 +79,8 @@ export interface PackageManifest {
   secrets?: string[];
   /** Set if `[cell.env]` has a template, which Cell 0.2.0 would not fill in. */
   hasTemplates?: true;
+  /** Set if `[cell.env]` has `{port}` or `{host}`, which Cell 0.4.0 could not fill in. */
+  hasPortTemplate?: true;
   /** The fingerprints of the lines of `[cell.env]`, by name. Absent without a `cell.toml`. See `variablesAfter`. */
   variables?: { [name: string]: string };
   /** The generated secrets that the service lists. With a backup, these are all of its application's. */
@@ -127,6 +129,7 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
     ...(manifest.hasTemplates && { hasTemplates: true }),
+    ...(manifest.hasPortTemplate && { hasPortTemplate: true }),
     ...manifest.variables && { variables: sortedByName(manifest.variables) },
     ...manifest.generatedSecrets && { generatedSecrets: manifest.generatedSecrets },
     ...(manifest.settings === undefined ? {} : { settings: sortedByName(manifest.settings) }),
@@ -223,6 +226,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
     ...(fields["hasTemplates"] === true && { hasTemplates: true }),
+    ...(fields["hasPortTemplate"] === true && { hasPortTemplate: true }),
     ...(fields["variables"] !== undefined && { variables: table(fields["variables"], "variables", text) }),
     ...(fields["generatedSecrets"] !== undefined &&
       { generatedSecrets: nameList(fields["generatedSecrets"], "generatedSecrets") }),

@@ -2,13 +2,13 @@
  * Fills in the templates of this process's environment. Parts of Bun read the environment with which the process has
  * started, and not `process.env`, so they get the results as defaults.
  */
-import { filledTemplates, orElse } from "../../base/mod.ts";
+import { filledTemplates, orElse, ownAddress } from "../../base/mod.ts";
 
 const S3_OPTIONS = ["accessKeyId", "secretAccessKey", "sessionToken", "region", "endpoint", "bucket"];
 
 /** Replaces the templates in `process.env`, before the user's code runs. Throws like `filledTemplates`. */
-export function fillTemplates(): void {
-  const filled = filledTemplates(process.env);
+export function fillTemplates(own: Readonly<Record<string, string>> = ownAddress()): void {
+  const filled = filledTemplates(process.env, { ...process.env, ...own });
   const names = Object.keys(filled);
   if (names.length === 0) return;
   Object.assign(process.env, filled);

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { answerWithin, CellError, MS, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, ownAddress, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
 import type { ProcessTree } from "../../host/sys/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
@@ -57,10 +57,10 @@ export async function startProgram(
   const watcher = options.watcher();
   const tree = watcher.addTree();
   await openTunnels(service, options.settings, tree, options, log);
-  if (container === undefined) fillTemplates();
   const isServer = http !== undefined || isTcp;
   const portAt = (fixed?: number): ProgramPort => new ProgramPort(tree, command !== undefined, container, fixed);
   let port = isServer || command !== undefined ? portAt() : undefined;
+  if (container === undefined) fillTemplates(ownAddress(port?.listenHost, port?.port));
   const targets = ports && new (await import("./port_targets.ts")).PortTargets(ports, portAt);
   if (options.hasVisitors) targets?.checkVisitorAddress(log);
   const checked = (): ProgramPort | undefined => isServer ? port : targets?.fixed[0] ?? port;
