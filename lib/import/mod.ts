@@ -28,6 +28,6 @@
  */
 export { markersIn, processListsIn, proposeImport, proposeSettings } from "./kinds.ts";
 export { type Import, ProjectFolder, type Todo } from "./proposal/mod.ts";
-export { planFiles, writeFiles } from "./write_files.ts";
+export { IMPORTED_SERVICES, importedServices, planFiles, writeFiles } from "./write_files.ts";
 export { hasComposeFile, type ProjectSecrets, readProjectSecrets } from "./project_secrets.ts";
 export { workspaceOf } from "./languages/mod.ts";

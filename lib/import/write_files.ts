@@ -1,8 +1,11 @@
 import { lstatSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { CellError, orElse, toCellError, tolerating } from "../base/mod.ts";
-import { configFile } from "../package/mod.ts";
+import { CONFIG_FILE, configFile } from "../package/mod.ts";
 import { assertNoLink, type ProjectFolder, type Proposal, tomlText } from "./proposal/mod.ts";
+
+/** Begins the comment in an application's file that lists the services of its import, also those that the user has removed. */
+export const IMPORTED_SERVICES = "# Imported services:";
 
 /** A proposed file, compared with the project. */
 export interface PlannedFile {
@@ -19,7 +22,12 @@ export function planFiles(project: ProjectFolder, { files, otherFiles = [], keep
     const found = tolerating(CellError, () => project.text(path));
     // Cell 0.4.0 wrote no `disposable`, and its nodes refuse the key. A file without it is not out of date.
     const lacksDisposable = found !== undefined && !/^disposable\b/m.test(found);
-    return { path, text: tomlText(settings.filter(({ key }) => key !== "disposable" || !lacksDisposable)) };
+    const text = tomlText(settings.filter(({ key }) => key !== "disposable" || !lacksDisposable));
+    if (folder !== "." || files.length === 1) return { path, text };
+    const names = files.filter((one) => one.folder !== ".").map((one) => basename(one.folder));
+    // An existing list stays, so that a new service does not make the file differ.
+    const lists = found === undefined ? [`${IMPORTED_SERVICES} ${names.join(" ")}`] : serviceLists(found);
+    return { path, text: text + lists.map((line) => `${line}\n`).join("") };
   });
   return [...formatted, ...otherFiles].map(({ path, text }) => {
     const file = join(project.path, path);
@@ -29,6 +37,16 @@ export function planFiles(project: ProjectFolder, { files, otherFiles = [], keep
       ? { path, text: found, state: "same" }
       : { path, text, state: "differs" };
   });
+}
+
+/** The services that the user has seen at an import. One of them without a folder was declined. */
+export function importedServices(project: ProjectFolder): string[] {
+  return serviceLists(tolerating(CellError, () => project.text(CONFIG_FILE)) ?? "")
+    .flatMap((line) => line.slice(IMPORTED_SERVICES.length).split(/[\s,]+/));
+}
+
+function serviceLists(text: string): string[] {
+  return text.split("\n").filter((line) => line.startsWith(IMPORTED_SERVICES));
 }
 
 /** Writes all new files or none. Throws ALREADY_EXISTS if a file differs, and FAILED_PRECONDITION if a write fails. */

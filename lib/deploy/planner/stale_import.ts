@@ -1,8 +1,10 @@
 /** Compares a project's `cell.toml` files with the Compose file, Procfile or Dockerfile from which they were imported. */
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { CellError, nameList, SECOND, shellText, tolerating } from "../../base/mod.ts";
 import {
   type Import,
+  IMPORTED_SERVICES,
+  importedServices,
   planFiles,
   processListsIn,
   ProjectFolder,
@@ -67,9 +69,15 @@ export async function compareWithImport(folder: string): Promise<ImportCompariso
   const shown = (path: string): string => shownPath(join(folder, path));
   const command = `cell import${shown(".") === "." ? "" : ` ${shellText(shown("."))}`} --dry-run`;
   const list = shown(composeFile ?? from);
-  const warnings = services.filter(({ state }) => state === "new").map(({ path }) =>
-    `${list} has a service that is not deployed, because there is no ${shown(path)}. To see that file: ${command}`
-  );
+  const seen = importedServices(project);
+  const warnings = services.filter(({ state }) => state === "new").flatMap(({ path }) => {
+    const name = basename(dirname(path));
+    if (seen.includes(name)) return [];
+    return `${list} has a service that is not deployed, because there is no ${
+      shown(path)
+    }. To see that file: ${command}. ` +
+      `To do without it, add this line to ${shown(CONFIG_FILE)}: ${IMPORTED_SERVICES} ${name}`;
+  });
   // The files of an earlier import cannot be compared, so only the times tell.
   const differing = files.filter(({ state }) => proposal.keepsFiles || state === "differs");
   if (differing.length > 0) {

@@ -48,7 +48,6 @@ class Project extends TestHome {
 test.each<[string, (text: string) => string]>([
   ["compose.yaml", (text) => text.replace("site:1", "site:2")],
   ["compose.yaml", (text) => text.replace("MODE: fast", "")],
-  ["compose.override.yml", () => "services:\n  web:\n    environment: { MODE: slow }\n"],
 ])("a change of %s is reported until a cell.toml follows it", async (path, change) => {
   await using project = new Project();
   expect(await project.warnings()).toBe("");
@@ -58,10 +57,15 @@ test.each<[string, (text: string) => string]>([
   expect(await project.warnings()).toBe("");
 });
 
-test("a service without a cell.toml is reported, unless the project was never imported", async () => {
+test("a new service is reported, but none that the user has removed, or of a project that was never imported", async () => {
   await using project = new Project();
   rmSync(join(project.root, "cells/jobs"), { recursive: true });
-  expect(await project.warnings()).toMatch(/has a service that is not deployed.*cells\/jobs\/cell.toml/);
+  expect(await project.warnings()).toBe("");
+  project.edit("compose.yaml", (text) => text.replace("services:\n", "services:\n  mail:\n    image: mail\n"));
+  expect(await project.warnings()).toMatch(/has a service that is not deployed.*cells\/mail\/cell.toml/);
+  expect(await project.warnings()).not.toContain("cells/jobs");
+  project.edit("cell.toml", (text) => `${text}# Imported services: mail\n`);
+  expect(await project.warnings()).toBe("");
   rmSync(join(project.root, "cells"), { recursive: true });
   expect(await project.warnings()).toBe("");
 });
