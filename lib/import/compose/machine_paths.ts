@@ -24,6 +24,35 @@ export function hostSourceOf({ source, target, isReadOnly }: Volume): { source: 
   return { source: `{host:${posix.resolve(source)}${isReadOnly ? ":ro" : ""}}` };
 }
 
+/**
+ * Adds a named volume to `paths` if its `driver_opts` make it a share or a folder of the machine, where others go on
+ * writing. Returns the folder.
+ */
+export function offerVolumeFolder(
+  { notes, root, project }: Context,
+  volume: Volume,
+  paths: MachinePaths,
+): string | undefined {
+  const options = root.get("volumes").get(volume.source).get("driver_opts");
+  const [type = "", flags = "", device = ""] = ["type", "o", "device"].map((key) => options.get(key).text());
+  const isBind = /\br?bind\b/.test(flags);
+  if (device === "" || type === "tmpfs" || hasMark(device)) return undefined;
+  if (isBind && (!device.startsWith("/") || `${device}/`.startsWith(`${project.path}/`))) return undefined;
+  const folder = isBind ? posix.resolve(device) : `/mnt/${volume.source}`;
+  const ofHost = hostSourceOf({ ...volume, source: folder });
+  if ("problem" in ofHost) return undefined;
+  paths.hostMounts.set(volume.target, ofHost.source);
+  if (isBind) return folder;
+  // The other flags may have a password.
+  const server = device.startsWith(":") ? /\baddr=([\w.:-]+)/.exec(flags)?.[1] ?? "SERVER" : "";
+  const share = server + device.replace(/\/\/[^/]*@/, "//");
+  notes.demand(
+    options.at,
+    `Cell mounts no ${type}. On the node, mount ${share} at ${folder}, as with a line in /etc/fstab`,
+  );
+  return folder;
+}
+
 /** Reads a service's `devices` into `paths`. */
 export function readDevices(context: Context, service: Service, paths: MachinePaths): void {
   for (const entry of service.entry.get("devices").items()) {

@@ -5,7 +5,7 @@ import { nameList, orElse, shellText } from "../../base/mod.ts";
 import { CELL_KEYS, CONFIG_FILE } from "../../package/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
-import { addDevice, hostSourceOf, type MachinePaths, readDevices } from "./machine_paths.ts";
+import { addDevice, hostSourceOf, type MachinePaths, offerVolumeFolder, readDevices } from "./machine_paths.ts";
 import { hasMark } from "./passwords.ts";
 import { POSTGRES_PORT } from "./servers.ts";
 import { folderOf, type Service } from "./service.ts";
@@ -145,11 +145,12 @@ function storageOf(context: Context, service: Service): Storage {
       );
     } else {
       const definition = root.get("volumes").get(source);
-      notes.otherKeys(`the volume ${source}`, definition, []);
+      const folder = offerVolumeFolder(context, volume, storage);
+      notes.otherKeys(`the volume ${source}`, definition, folder ? ["driver", "driver_opts"] : []);
       const isFilled = ["external", "driver_opts"].some((key) => (definition.get(key).value ?? "false") !== "false");
-      if (isFilled) demandData(context, service, volume, "FOLDER_OF_THE_VOLUME");
+      if (isFilled && !folder) demandData(context, service, volume, "FOLDER_OF_THE_VOLUME");
       if (volume.isReadOnly) notes.mention(entry.at, `${subject} is writable, because Cell has no read-only volumes`);
-      storage.volumes.set(target, source);
+      storage.volumes.set(target, folder ?? source);
     }
   }
   addConfigs(context, service, storage);
