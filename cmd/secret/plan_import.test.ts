@@ -29,3 +29,16 @@ test.each<[string, "private" | "committed" | "none", boolean, Partial<ImportRule
   );
   expect(plan.map(({ state }) => state).join(" ")).toBe(states);
 });
+
+test.each(
+  [
+    [[], false, "missing"],
+    [["KEY"], false, "generated"],
+    [["KEY"], true, "set"],
+  ] as const,
+)("a placeholder with the generated secrets %j and --all %j is %s", (generatedSecrets, all, state) => {
+  const receiver = { service: "web", name: "web", needed: ["KEY"], existing: [] };
+  const found = { value: "changethis", from: ".env:1", isPrivate: true };
+  expect(planImport([receiver], () => found, { generatedSecrets, isStage: false, all, replace: false }))
+    .toMatchObject([{ state }]);
+});

@@ -1,5 +1,6 @@
 /** Decides what `cell secret import` does with each secret: facts in, one outcome for each out. */
 import type { ProjectSecrets } from "../../lib/import/mod.ts";
+import { isPlaceholder } from "../../lib/package/mod.ts";
 
 /** A service of the application. */
 export interface Receiver {
@@ -42,13 +43,14 @@ export function planImport(
       const found = secretOf(shortName, name);
       const taken = found && { service, name, state: "set" as const, value: found.value, from: found.from };
       const isSet = existing.includes(name);
+      const isReal = found !== undefined && !isPlaceholder(found.value);
       if (!generatedSecrets.includes(name)) {
-        return taken && (!isSet || replace) ? taken : { service, name, state: isSet ? "kept" : "missing" };
+        return taken && isReal && (!isSet || replace) ? taken : { service, name, state: isSet ? "kept" : "missing" };
       }
       // A database may already depend on the value that one service has. The deploy copies that to the others.
       const isInUse = receivers.some((one) => one.needed.includes(name) && one.existing.includes(name));
       // A committed value is often an example that anybody can read, and a stage has passwords of its own.
-      const isWanted = all || (found?.isPrivate === true && !isStage && !hasData);
+      const isWanted = all || (isReal && found.isPrivate && !isStage && !hasData);
       const mayChange = isInUse ? all && replace : isWanted;
       return taken && mayChange ? taken : { service, name, state: isInUse ? "kept" : "generated" };
     })

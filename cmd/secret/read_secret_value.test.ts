@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { assertNoMissingPassword, secretsIn, withoutErasures } from "./read_secret_value.ts";
+import { assertNoMissingPassword, secretsIn, withoutErasures, withoutPlaceholders } from "./read_secret_value.ts";
 
 test("a file gives several secrets, also empty ones", () => {
   expect(secretsIn('# login\r\nUSER=ann\r\nKEY="a\nb"\r\n', "db.env")).toEqual([
@@ -22,4 +22,10 @@ test("an imported file is refused while it has a placeholder for its password", 
   const setting = (password: string) => () => assertNoMissingPassword([{ name: "CONF", value: `pass ${password}\n` }]);
   expect(setting("CELL_NEEDS_DB_HERE")).toThrow("CONF: replace CELL_NEEDS_DB_HERE with the real value");
   expect(setting("hunter2")).not.toThrow();
+});
+
+test("an env file sets no placeholder", () => {
+  const { secrets, warnings } = withoutPlaceholders(secretsIn("A=changethis\nB=exchange_methods\nC=your-key", ".env"));
+  expect(secrets).toEqual([{ name: "B", value: "exchange_methods" }]);
+  expect(warnings.join()).toContain("A and C");
 });

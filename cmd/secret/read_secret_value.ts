@@ -1,5 +1,5 @@
 import { CellError, decodeText, nameList, UsageError } from "../../lib/base/mod.ts";
-import { missingPasswordsIn, parseEnvironment } from "../../lib/package/mod.ts";
+import { isPlaceholder, missingPasswordsIn, parseEnvironment } from "../../lib/package/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
 import { ENV_FILE_BYTES_MAX } from "../options/env_file.ts";
 import { readStdin } from "../terminal/read_bounded.ts";
@@ -40,6 +40,17 @@ export function secretsIn(text: string, source: string): { name: string; value: 
   const secrets = Object.entries(variables).map(([name, value]) => ({ name, value }));
   if (secrets.length === 0) throw new CellError("INVALID_ARGUMENT", `${source} has no line NAME=VALUE`);
   return secrets;
+}
+
+/** Leaves out the values of an env file such as `changethis`. Throws UsageError if nothing is left. */
+export function withoutPlaceholders(
+  given: readonly { name: string; value: string }[],
+): { secrets: { name: string; value: string }[]; warnings: string[] } {
+  const { secrets = [], left = [] } = Object.groupBy(given, ({ value }) => isPlaceholder(value) ? "left" : "secrets");
+  const text = `a placeholder is not taken as a secret: ${nameList(left.map(({ name }) => name))}. ` +
+    "To set one: cell secret set SERVICE NAME";
+  if (secrets.length === 0) throw new UsageError(`--env-file: ${text}`);
+  return { secrets, warnings: left.length > 0 ? [text] : [] };
 }
 
 /** Throws UsageError if a value still has the placeholder that an import leaves for a password. */

@@ -18,7 +18,13 @@ import { warn } from "../terminal/warn.ts";
 import { assertTakesSecrets, changeSecrets } from "./change_secrets.ts";
 import { importCommand } from "./import_secrets.ts";
 import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
-import { assertNoMissingPassword, readSecret, readSecretsFiles, withoutErasures } from "./read_secret_value.ts";
+import {
+  assertNoMissingPassword,
+  readSecret,
+  readSecretsFiles,
+  withoutErasures,
+  withoutPlaceholders,
+} from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 
 const COLUMNS = leftColumns(["SERVICE", "NAME", "SET", "BY", "READERS", "NOTE"]);
@@ -87,13 +93,13 @@ function setCommand(): AnyCommand {
         error.message += "\nFor a secret before its first deploy, add --new.";
         throw error;
       });
-      const given = name === undefined
-        ? await readSecretsFiles(options.envFile!)
-        : [{ name, value: await readSecret(name) }];
+      const { secrets: given, warnings: ofFile } = name === undefined
+        ? withoutPlaceholders(await readSecretsFiles(options.envFile!))
+        : { secrets: [{ name, value: await readSecret(name) }], warnings: [] };
       assertNoMissingPassword(given);
       const existing = given.some(({ value }) => value === "") ? await agent.secrets(service) : [];
       const { secrets, warnings } = withoutErasures(given, existing.map((secret) => secret.name));
-      warn([...warnings, ...replacedSecretWarnings(secrets.map((secret) => secret.name))]);
+      warn([...ofFile, ...warnings, ...replacedSecretWarnings(secrets.map((secret) => secret.name))]);
       await changeSecrets(agent, service, secrets, options);
       if (options.new) await claimWaitingSecrets(agent, service);
     });

@@ -13,9 +13,7 @@ export const COMPOSE_FILES: readonly string[] = [
   "docker-compose.yml",
   "docker-compose.yaml",
 ];
-const OVERRIDE_FILES = ["compose", "docker-compose"].flatMap((
-  name,
-) => [`${name}.override.yml`, `${name}.override.yaml`]);
+const OVERRIDE_FILE = /^(?:docker-)?compose\.override\.ya?ml$/;
 /** The number of files and of `extends` that one project may follow. This also ends a circle. */
 const REFERENCES_MAX = 256;
 /** The lists that a later file replaces. It adds to all others. */
@@ -23,12 +21,12 @@ const REPLACED = ["command", "entrypoint", "test"];
 /** The mappings that may be written as lists. */
 const MAPPINGS = ["environment", "labels", "args", "depends_on", "networks"];
 
-/** The files that `docker compose up` would merge. */
+/** The files to merge. An override file counts only if it is named, because it usually switches to development. */
 export function chosenFiles(project: ProjectFolder, marker: string, variables: Variables): string[] {
   const listed = variables.find("COMPOSE_FILE");
-  return listed
-    ? listed.split(/[:;]/)
-    : [marker, ...OVERRIDE_FILES.filter((name) => project.hasFile(name)).slice(0, 1)];
+  if (listed) return listed.split(/[:;]/);
+  const base = OVERRIDE_FILE.test(marker) ? COMPOSE_FILES.find((name) => project.hasFile(name)) : undefined;
+  return base === undefined ? [marker] : [base, marker];
 }
 
 /** Makes a path in an entry relative to the project. */

@@ -180,10 +180,10 @@ services:
   debug: { image: debug, profiles: [debug] }`;
   const { tables } = imported({
     "c.yml": Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le"),
-    "compose.override.yml": "services:\n  web:\n    command: b 'c d'\n    environment: [D=4]\n    user: !reset null",
+    "more.yml": "services:\n  web:\n    command: b 'c d'\n    environment: [D=4]\n    user: !reset null",
     "sub/more.yml": "services: { base: { image: base, command: [a], env_file: [{ path: e }] } }",
     "sub/e": "E_NAME='$ONE'",
-    ".env": 'export ONE=1 # one\nTWO="$ONE\\n"',
+    ".env": 'COMPOSE_FILE=c.yml:more.yml\nexport ONE=1 # one\nTWO="$ONE\\n"',
   });
   expect(Object.keys(tables)).toEqual([".", "base", "web"]);
   expect(tables["web"]).toEqual({

@@ -18,6 +18,7 @@ import { withoutLabelProxies } from "./label_proxy.ts";
 import { chooseListener, type Listener, unpublishedSite } from "./listeners.ts";
 import { type Peer, peerOf } from "./peers.ts";
 import { demandSite, notePorts } from "./port_notes.ts";
+import { chooseProductionModes } from "./production_modes.ts";
 import { chooseSecrets, hidePasswords, hideRepeatedPasswords, nameAll, type Secrets } from "./secrets.ts";
 import { readServices } from "./read_services.ts";
 import { folderOf, type Service } from "./service.ts";
@@ -62,6 +63,7 @@ function translate(context: Context): Proposal & { readonly peers: readonly Peer
   const { project, notes, root, beside } = context;
   const written = withoutLabelProxies(context, readServices(context));
   writeDefaultLogins(context, written);
+  chooseProductionModes(context, written);
   hidePasswords(context, written);
   const containers = withoutJobs(context, written);
   const storage = readStorage(context, containers);

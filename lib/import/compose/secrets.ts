@@ -1,6 +1,7 @@
 import { posix, relative } from "node:path";
 
 import { CellError, nameList, shellText, tolerating } from "../../base/mod.ts";
+import { isPlaceholder } from "../../package/mod.ts";
 import type { ProjectFolder, Proposal } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
@@ -15,7 +16,7 @@ import { rewriteTexts, type Service, textsOf } from "./service.ts";
 /** Matches the keys with which a program signs its own sessions. */
 const SIGNING_KEY =
   /^(?:(?:DJANGO_|FLASK_|APP_|JWT_)?SECRET(?:_KEY)?|(?:\w+_)?SECRET_KEY_BASE|(?:SESSION|COOKIE|AUTH|NEXTAUTH)_SECRET)$/;
-const ADMIN_LOGIN = /^(?:(?:GF_SECURITY_)?ADMIN|PGADMIN_DEFAULT)_PASSWORD$/;
+const ADMIN_LOGIN = /^(?:(?:GF_SECURITY_)?ADMIN|PGADMIN_DEFAULT|(?:FIRST|DJANGO)_SUPERUSER)_PASSWORD$/;
 
 /** The secrets of an application. A password without a name is not set, and stays empty. */
 export interface Secrets {
@@ -113,10 +114,11 @@ export function chooseSecrets(context: Context, services: readonly Service[]): S
     names.set(password, name);
     references.set(password, isCut ? `\${${name}:0:${cut!.length}}${cut!.suffix}` : `\${${name}}`);
     if (isGenerated) generated.push(name);
-    else if (value !== undefined) taken.push(password);
+    else if (value !== undefined && !isPlaceholder(value)) taken.push(password);
     else {
       const commands = holders.map((one) => `cell secret set ${one.name} ${name} --new`);
-      notes.demand(at, `set the secret ${name}${wanted ? ` to ${wanted}` : ": the project has no value"}`, ...commands);
+      const why = `: the project has ${value === undefined ? "no value" : "only a placeholder"}`;
+      notes.demand(at, `set the secret ${name}${wanted ? ` to ${wanted}` : why}`, ...commands);
     }
   }
   const secrets = { names, references, generated, secretOf: secretValues(passwords, services, names) };
@@ -167,7 +169,7 @@ function mayBeNew(password: Password, held: ReadonlyMap<Password, Service[]>, se
   if (holders[0]!.server && !isShared && services.some(({ server }) => !server)) return false;
   // Two equal passwords are unrelated only if the value is an example such as `changeme`. Even then it may be a login at the server, or a key that two services share.
   const isByChance = (twin: Password): boolean =>
-    (EXAMPLE_VALUE.test(value) || SETTING_WORD.test(value)) &&
+    (EXAMPLE_VALUE.test(value) || isPlaceholder(value) || SETTING_WORD.test(value)) &&
     (isOfServer(password) ? isFree(twin) : isOfServer(twin) || held.get(twin)!.every((one) => holders.includes(one)));
   return held.keys().every((other) => other === password || other.value !== value || isByChance(other));
 }

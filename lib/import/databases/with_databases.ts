@@ -123,7 +123,8 @@ function withConnection(file: SettingsFile, { templates, dropped }: Connection, 
   ];
   const variables = Object.entries(templates).filter(([name]) => !isOwn(name))
     .flatMap(([name, text]) => setting("cell.env", name, text.includes("$") ? { template: text } : text));
-  const settings = withList(withList(file.settings, "secrets", secrets), "uses", [...listOf(file, "uses"), ...peers]);
+  const kept = file.settings.filter(({ table, key = "" }) => table !== "cell.env" || !dropped.includes(key));
+  const settings = withList(withList(kept, "secrets", secrets), "uses", [...listOf(file, "uses"), ...peers]);
   return { ...file, settings: [...settings, ...variables] };
 }
 
@@ -144,12 +145,20 @@ function valueInEnvFile(project: ProjectFolder, file: string | undefined, name: 
  * Keeps the laptop's addresses and passwords from the step that loads an env file. With a Compose file, `importCommand`
  * replaces that step, and sets only the listed secrets.
  */
-function withoutSecrets(todo: Todo, { name, file }: Program, { dropped }: Connection, importCommand?: string): Todo[] {
-  if (!todo.lines?.[0]?.startsWith(`cell secret set ${name} --env-file`)) return [todo];
-  const listed = listOf(file, "secrets");
+function withoutSecrets(given: Todo, { name, file }: Program, { dropped }: Connection, importCommand?: string): Todo[] {
+  if (given.lines === undefined) return [given];
+  // The env file has only a placeholder for these, so its step does not set them.
+  const asks = (secret: string): string => `cell secret set ${name} ${secret} --new`;
+  const unset = dropped.filter((secret) => given.lines!.includes(asks(secret)));
+  const todo = { ...given, lines: given.lines.filter((line) => !unset.map(asks).includes(line)) };
+  if (todo.lines.length === 0 && unset.length > 0) return [];
+  if (!todo.lines[0]?.startsWith(`cell secret set ${name} --env-file`)) return [todo];
+  const listed = listOf(file, "secrets").filter((secret) => !unset.includes(secret));
   const removed = listed.filter((secret) => dropped.includes(secret));
   if (removed.length === listed.length) return [];
-  if (importCommand !== undefined) return [{ ...todo, lines: [importCommand] }];
+  if (importCommand !== undefined) {
+    return [{ ...todo, lines: [importCommand, ...todo.lines.filter((line) => listed.map(asks).includes(line))] }];
+  }
   if (removed.length === 0) return [todo];
   const text = `${todo.text.replace(/:$/, ".")} Then remove the laptop's ${
     nameList(removed)

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { buildVariables } from "../../project/build/mod.ts";
-import { parseEnvironment } from "../../package/mod.ts";
-import { withPasswordVariables } from "../compose/mod.ts";
+import { isPlaceholder, parseEnvironment } from "../../package/mod.ts";
+import { productionValue, withPasswordVariables } from "../compose/mod.ts";
 import {
   type ProjectFolder,
   type Proposal,
@@ -25,7 +25,8 @@ export interface Placement {
 }
 
 /** Turns a recipe into the `cell.toml` of one service. Throws INVALID_ARGUMENT for a malformed `.env`. */
-export function serviceProposal(project: ProjectFolder, recipe: Recipe, placement: Placement): Proposal {
+export function serviceProposal(project: ProjectFolder, given: Recipe, placement: Placement): Proposal {
+  const recipe = withProductionModes(project, given);
   const { name, folder } = placement;
   const { title, image, build = [], data = [], caches = [], possibleData = [], env = {}, http } = recipe;
   const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
@@ -132,13 +133,32 @@ function optional(text: string, ...lines: string[]): Todo {
   return { text, lines, isEssential: false };
 }
 
-/** The commands that make a file's variables secrets. A secret NODE_ENV would override that of the recipe. */
-function secretCommands(project: ProjectFolder, { env = {} }: Recipe, service: string, file: string): string[] {
+/** Adds the value for production of each variable with which an env file switches to development. */
+function withProductionModes(project: ProjectFolder, recipe: Recipe): Recipe {
+  const file = recipe.command && ENV_FILES.find((name) => project.hasFile(name));
+  const modes = Object.entries(file ? parseEnvironment([], project.text(file), file) : {})
+    .map(([name, value]) => [name, productionValue(name, value)]).filter(([, value]) => value !== undefined);
+  return { ...recipe, env: { ...Object.fromEntries(modes), ...recipe.env } };
+}
+
+/** The commands that make a file's variables secrets. A secret would override a variable of the recipe. */
+function secretCommands(project: ProjectFolder, recipe: Recipe, service: string, file: string): string[] {
   const variables = parseEnvironment([], project.text(file), file);
-  const isForLaptop = "NODE_ENV" in env && (variables["NODE_ENV"] ?? "production") !== "production";
+  const isTaken = (name: string): boolean => name in variables && !isPlaceholder(variables[name]!);
+  const overriding = Object.entries(recipe.env ?? {}).filter(([name, value]) =>
+    isTaken(name) && variables[name] !== value
+  );
+  const { taken = [], asked = [] } = Object.groupBy(
+    secretNames(project, recipe, file),
+    (name) => isTaken(name) ? "taken" : "asked",
+  );
   return [
-    `cell secret set ${service} --env-file ${file} --new`,
-    ...when(isForLaptop, `cell secret rm ${service} NODE_ENV`),
+    ...when(
+      taken.length > 0,
+      `cell secret set ${service} --env-file ${file} --new`,
+      ...overriding.map(([name]) => `cell secret rm ${service} ${name}`),
+    ),
+    ...asked.map((name) => `cell secret set ${service} ${name} --new`),
   ];
 }
 

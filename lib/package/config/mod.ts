@@ -36,3 +36,4 @@ export {
 } from "./stage_config.ts";
 export * from "./stricter_values.ts";
 export { versionNeeds } from "./version_needs.ts";
+export { isPlaceholder } from "./placeholder_value.ts";
