@@ -10,6 +10,7 @@ export interface NpmManifest {
   readonly os?: unknown;
   readonly cpu?: unknown;
   readonly files?: unknown;
+  readonly bin?: string | object;
   readonly scripts?: { readonly [name: string]: unknown };
   readonly dependencies?: object;
   readonly devDependencies?: object;

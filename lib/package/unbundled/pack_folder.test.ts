@@ -356,3 +356,24 @@ test("pointers of Git LFS and shell scripts with Windows line ends are warned of
     expect.stringMatching(/Windows line ends.* bin\/migrate, start.sh\. /),
   ]);
 });
+
+test("the devDependencies that before_release needs are packed, and no others", async () => {
+  await using place = new TestHome();
+  const names = ["db-kit", "orm", "dotenv", "linter"];
+  const folder = write(place, {
+    "cell.toml": '[cell]\ncommand = ["node", "a.js"]\nbefore_release = ["sh", "-c", "kit migrate && absent"]',
+    "package.json": JSON.stringify({
+      devDependencies: Object.fromEntries([...names, "absent"].map((one) => [one, "1"])),
+    }),
+    "db.config.ts": 'import "./env.ts";',
+    "env.ts": 'import "dotenv/config";',
+    "lint.config.ts": 'import "linter";',
+    ...Object.fromEntries(names.map((name) => [`node_modules/${name}/package.json`, "{}"])),
+    "node_modules/db-kit/package.json": '{ "bin": { "kit": "bin.js" } }',
+    "node_modules/db-kit/bin.js": 'await import("orm/migrator");',
+  });
+  const { sha256, warnings } = await buildPackage(folder);
+  expect(namesIn(await openPackage(sha256)).flatMap((name) => /node_modules\/(.*)\/package.json/.exec(name)?.[1] ?? []))
+    .toEqual(["db-kit", "dotenv", "orm"]);
+  expect(warnings.join()).toContain("needs absent of devDependencies");
+});

@@ -1,7 +1,14 @@
 import { existsSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
-import { CONFIG_FILE, configFile, hasBuildListOrSource, programSettings, type ServiceConfig } from "../config/mod.ts";
+import {
+  beforeReleaseOf,
+  CONFIG_FILE,
+  configFile,
+  hasBuildListOrSource,
+  programSettings,
+  type ServiceConfig,
+} from "../config/mod.ts";
 import { platformsOf, type TreeManifest } from "../format/mod.ts";
 import type { PackedCode } from "./packed_code.ts";
 import { nativeExcerpt, sourceFile } from "../store/mod.ts";
@@ -13,6 +20,7 @@ import { consistentCopy, isJournal, readOnlyContent } from "./database_files.ts"
 import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } from "./folder_files.ts";
 import { addProductionPackages } from "./production_packages.ts";
+import { toolsOfCommand } from "./release_tools.ts";
 import { TreeContent, TreeLayout } from "./tree_layout.ts";
 import { assertSize } from "./tree_size.ts";
 import { commandPaths, commandPathWarnings, packingAdvice } from "./command_paths.ts";
@@ -58,7 +66,9 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     warnings.push(`${name} is a database, and is not served${how}`);
   }
   if (http?.static !== undefined) content.follow(join(folder, http.static));
-  if (command !== undefined) warnings.push(...addNpmPackages(content, folder, matcherOf(folder, exclude)));
+  if (command !== undefined) {
+    warnings.push(...addNpmPackages(content, folder, matcherOf(folder, exclude), beforeReleaseOf(config)?.command));
+  }
   const program = command && addProgram(content, folder, command[0]!);
   const links = [own, served, ...built].flatMap(({ links }) => links);
   warnings.push(...addLinks(content, folder, links.filter((link) => !isExcluded(link))));
@@ -123,10 +133,22 @@ function outputFolders(folder: string, config: ServiceConfig, ofCommand: readonl
     .filter((path) => hasBuildListOrSource(config) || ofCommand.some((named) => isInside(named, path)));
 }
 
-/** Adds the npm packages that a folder's package.json needs. Returns a warning if some are not installed. */
-export function addNpmPackages(content: TreeContent, folder: string, isExcluded: (path: string) => boolean): string[] {
-  const missing = addProductionPackages(content, folder, isExcluded);
-  return missing.length === 0 ? [] : [`package.json needs ${missing.join(", ")}. Run npm install, and deploy again`];
+/** Adds the npm packages that a folder's package.json and `beforeRelease` need. Returns warnings if some are not installed. */
+export function addNpmPackages(
+  content: TreeContent,
+  folder: string,
+  isExcluded: (path: string) => boolean,
+  beforeRelease: readonly string[] = [],
+): string[] {
+  const tools = toolsOfCommand(folder, beforeRelease);
+  const missing = addProductionPackages(content, folder, isExcluded, tools);
+  return [...Map.groupBy(missing, (name) => tools.includes(name))].map(([isTool, names]) =>
+    isTool
+      ? `before_release needs ${
+        names.join(", ")
+      } of devDependencies. Have [cell] build install those too, without --omit=dev`
+      : `package.json needs ${names.join(", ")}. Run npm install, and deploy again`
+  );
 }
 
 /** Adds the links that lead to packed files. Returns a warning for each other link. */

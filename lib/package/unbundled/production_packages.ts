@@ -16,12 +16,13 @@ import type { TreeContent } from "./tree_layout.ts";
 
 /**
  * Adds the npm packages that the package.json of a folder needs in production, each with all its files, and their commands in
- * `node_modules/.bin`. Returns the names of its dependencies that are not installed.
+ * `node_modules/.bin`. `tools` are the devDependencies that count too. Returns the names of its dependencies that are not installed.
  */
 export function addProductionPackages(
   content: TreeContent,
   project: string,
   isExcluded: (path: string) => boolean,
+  tools: readonly string[],
 ): string[] {
   // An exclusion names a package where npm puts it. pnpm and workspaces put it elsewhere.
   const isWanted = (name: string): boolean => !isExcluded(join(project, "node_modules", name, "package.json"));
@@ -30,7 +31,7 @@ export function addProductionPackages(
   const taken = new Set<string>();
   const commandFolders = new Set<string>();
   const addDependencies = (dependent: string): void => {
-    for (const name of dependenciesOf(dependent, manifest)) {
+    for (const name of [...dependenciesOf(dependent, manifest), ...dependent === project ? tools : []]) {
       if (!isWanted(name)) continue;
       const found = findPackage(name, dependent, hidden);
       if (found === undefined) continue;
@@ -56,7 +57,7 @@ export function addProductionPackages(
       else content.addLinkToContent(path);
     }
   }
-  return Object.keys(manifest.dependencies ?? {})
+  return [...Object.keys(manifest.dependencies ?? {}), ...tools]
     .filter((name) => name !== "cell" && isWanted(name) && findPackage(name, project, hidden) === undefined);
 }
 
