@@ -4,10 +4,12 @@ import { CellError, shellText, tolerating } from "../base/mod.ts";
 import { CONFIG_FILE } from "../package/mod.ts";
 import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, surveyCompose } from "./compose/mod.ts";
 import { withDatabases } from "./databases/mod.ts";
+import { withImageMigration } from "./image_release.ts";
 import { LANGUAGE_KINDS, MKDOCS_KIND, PROCFILE } from "./languages/mod.ts";
 import { omissionTodos } from "./omissions.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
 import { type Import, ProjectFolder, type ProjectKind } from "./proposal/mod.ts";
+import { unrunMigrationTodos } from "./unrun_migrations.ts";
 
 /** The kinds whose file lists several processes. A deploy without settings would run only one of them. */
 const APPLICATION_KINDS: readonly ProjectKind[] = [COMPOSE, PROCFILE];
@@ -25,7 +27,12 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
   const found = proposeSettings(project, from);
   // A deploy watches `project` for the files that the settings depend on, and the search for omissions reads all sources.
   const unwatched = new ProjectFolder(project.path);
-  const todos = [...found.todos, ...omissionTodos(unwatched, found, PROGRAM_KINDS), ...otherPlatformTodos(project)];
+  const todos = [
+    ...found.todos,
+    ...omissionTodos(unwatched, found, PROGRAM_KINDS),
+    ...unrunMigrationTodos(unwatched, found),
+    ...otherPlatformTodos(project),
+  ];
   return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
 }
 
@@ -76,7 +83,7 @@ function ownProgram(project: ProjectFolder): Import | undefined {
   for (const kind of PROGRAM_KINDS) {
     const [from] = markersIn(project, [kind]);
     const proposal = from && !kind.yields?.(project) && kind.propose(project, from);
-    if (proposal) return { ...proposal, kind: kind.name, from };
+    if (proposal) return { ...withImageMigration(project, proposal, from), kind: kind.name, from };
   }
   return undefined;
 }
@@ -92,7 +99,7 @@ function fromFile(project: ProjectFolder, given: string): Import {
   for (const kind of kinds) {
     const proposal = kind.propose(project, from);
     if (proposal === undefined) continue;
-    const whole = kind === COMPOSE ? proposal : withDatabases(project, proposal);
+    const whole = kind === COMPOSE ? proposal : withDatabases(project, withImageMigration(project, proposal, from));
     const files = whole.files.map(({ folder, settings }) => ({
       folder,
       settings: folder === "." ? [{ table: settings[0]!.table, comment: FROM_COMMENT + from }, ...settings] : settings,

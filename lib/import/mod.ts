@@ -10,13 +10,15 @@
  * **The parts.** Each imports only parts that stand above it in this list.
  *
  *     proposal/   the project's folder, and the settings that are proposed for it
+ *     migrations/ the commands that migrate a database
  *     compose/    Compose files and Dockerfiles
  *     languages/  the recipes for each language and site generator, workspaces, and Procfiles
  *     evidence/   the database servers that a program's files name
  *     add/        `cell add`: a database for an application
  *     databases/  the servers that a program needs, and the variables that lead to them
  *
- * **Nothing is dropped in silence.** `omissions.ts` names each program that the chosen kind does not deploy.
+ * **Nothing is dropped in silence.** `omissions.ts` names each program that the chosen kind does not deploy,
+ * `other_platforms.ts` each such job, and `unrun_migrations.ts` each folder of migrations without a command.
  *
  * **Invariants.** An import runs none of the project's code, overwrites no file, publishes no host, and copies no value of
  * a secret.

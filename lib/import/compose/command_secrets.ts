@@ -45,13 +45,18 @@ export function withPasswordVariables(
   const rewritten = commands.map((command) => {
     const words = passwords.hideInWords("PASSWORD", command ?? [], "command");
     if (!words.some(hasMark)) return command;
-    const quoted = words.map((word) => /^[\w./:=@\0-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+    const quoted = words.map(scriptWord);
     const isScript = words.length === 3 && isShellCall(words.slice(0, 2));
     const script = isScript ? words[2]! : `exec ${quoted.join(" ")}`;
     const text = passwords.replace(script, (one, offset) => variableAfter(script.slice(0, offset), nameOf(one)));
     return [...isScript ? words.slice(0, 2) : ["sh", "-c"], text];
   });
   return { commands: rewritten, secrets: passwords.all.map(nameOf) };
+}
+
+/** Quotes a word for a script, and keeps the marks of its passwords. */
+export function scriptWord(word: string): string {
+  return /^[\w./:=@\0-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 /** Quotes a variable for its place in a script. The `?` ends the script if the image's entrypoint has removed it. */

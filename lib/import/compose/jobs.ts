@@ -9,16 +9,22 @@ const OWNER_COMMAND = /^(?:chown [\w:./ -]+|touch [\w./-]+\.(?:db|sqlite3?))$/;
 export function withoutJobs(context: Context, services: readonly Service[]): Service[] {
   const waitersOf = (job: Service): Service[] => services.filter((one) => waitsFor(one, job));
   const jobs = services.filter((service) =>
-    waitersOf(service).length > 0 || looksLikeJob(service) || onlyChangesOwners(service)
+    waitersOf(service).length > 0 || looksLikeJob(service) || onlyChangesOwners([...service.commands.values()].flat())
   );
   return services.flatMap((job) => {
     if (!jobs.includes(job) || jobs.length === services.length) return job;
-    if (onlyChangesOwners(job)) {
+    if (onlyChangesOwners([...job.commands.values()].flat())) {
       context.notes.mention(
         job.entry.at,
         `${job.key} is left out, because in Cell each service owns its volumes already`,
       );
       return [];
+    }
+    if (job.commands.has("before_release")) {
+      context.notes.demand(
+        job.entry.at,
+        `${job.key} runs only once, so its pre_start is left out. Add that to its command`,
+      );
     }
     const waiters = waitersOf(job);
     const hosts = (waiters.length > 0 ? waiters : services).filter((one) =>
@@ -42,8 +48,9 @@ function looksLikeJob({ name, entry }: Service): boolean {
     !entry.fields().has("ports") && !entry.fields().has("expose");
 }
 
-function onlyChangesOwners({ commands }: Service): boolean {
-  const script = [...commands.values()].flat().join(" ").replace(/^(?:\/bin\/)?(?:ba)?sh -e?c /, "").trim();
+/** Whether the words of a command only hand files to another user. */
+export function onlyChangesOwners(words: readonly string[]): boolean {
+  const script = words.join(" ").replace(/^(?:\/bin\/)?(?:ba)?sh -e?c /, "").trim();
   return script.includes("chown ") && script.split(/&&|[;\n]/).every((command) => OWNER_COMMAND.test(command.trim()));
 }
 

@@ -9,7 +9,11 @@ const MEANINGS: readonly [keys: RegExp, meaning: string, isEssential?: true][] =
   [/^network_mode$/, "each instance has its own network, and reaches other services by their names", true],
   [/^(?:pid|ipc|uts|cgroup|userns_mode)$/, "an image shares no namespace with the machine or another service", true],
   [/^(?:volumes_from|subpath)$/, "each service has only its own volumes", true],
-  [/^(?:post_start|pre_stop)$/, "these commands do not run. Use before_release, or the service's command", true],
+  [
+    /^(?:pre_start|post_start|pre_stop)$/,
+    "these commands do not run. Use before_release, or the service's command",
+    true,
+  ],
   [/^(?:extra_hosts|external_links)$/, "these names do not resolve. Use an address, or a service in uses"],
   [/^dns/, "the image uses the node's name server"],
   [

@@ -28,10 +28,10 @@ import { problemOf } from "./value_problem.ts";
 const HANDLED_KEYS = [
   ...["image", "build", "entrypoint", "command", "user", "working_dir", "stop_signal", "stop_grace_period", "scale"],
   ...["environment", "env_file", "secrets", "volumes", "configs", "ports", "expose", "healthcheck", "depends_on"],
-  ...["labels", "profiles", "extends", "deploy", "devices", ...NAME_KEYS],
+  ...["labels", "profiles", "extends", "deploy", "devices", "pre_start", ...NAME_KEYS],
 ];
 /** The handled keys that a sidecar with an image cannot have. */
-const PROGRAM_KEYS = ["stop_signal", "stop_grace_period", "healthcheck"];
+const PROGRAM_KEYS = ["stop_signal", "stop_grace_period", "healthcheck", "pre_start"];
 /** The `start_timeout` of an image with volumes that sets none. */
 const VOLUMES_START_MS = 5 * MINUTE;
 

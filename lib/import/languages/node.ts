@@ -1,5 +1,6 @@
 import { shellText } from "../../base/mod.ts";
-import type { ProjectFolder, Todo } from "../proposal/mod.ts";
+import { type NodeMigration, nodeMigration } from "../migrations/mod.ts";
+import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { withAssignedAddress } from "./listen_address.ts";
 import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";
@@ -40,14 +41,15 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const isStock = start === "" ? !project.hasFile("server.js") : STOCK_SERVER.test(start);
   const stock = isStock ? framework?.recipe(npm, writtenPaths(project, sources)) : undefined;
   const line = start || entryLine(npm);
-  const found = stock ?? (line === "" ? undefined : ownServer(npm, line, sources));
+  const migration = nodeMigration(project);
+  const server = stock ?? (line === "" ? undefined : ownServer(npm, line, sources, migration?.line));
+  const found = server?.command && migration ? withMigration(npm, server, migration) : server;
   return found && {
     ...found,
     title: `${found.title}, with ${npm.manager}`,
     ...found.command && { env: { NODE_ENV: "production", ...found.env } },
     todos: [
       ...found.todos ?? [],
-      ...when(given === undefined && !start.includes("migrat"), ...migrationTodos(npm)),
       ...when(
         found.command && !found.entry,
         ...versionTodos(project, "node", { at: "package.json", version: npm.nodeVersions }),
@@ -59,6 +61,24 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
         isEssential: false,
       }),
     ],
+  };
+}
+
+function withMigration(npm: NpmProject, server: Recipe, { tool, line, todos }: NodeMigration): Recipe {
+  // The servers of Next.js and Nuxt have their own copies of the packages, without the migration's.
+  const isBundled = server.exclude?.includes("node_modules");
+  const framework = `node_modules/${npm.has("next") ? "next" : "nuxt"}`;
+  const isBun = server.command![0] === "bun";
+  return {
+    ...server,
+    ...isBundled && {
+      build: [...server.build!, ...npm.installForNodes()],
+      exclude: server.exclude!.map((path) => path === "node_modules" ? framework : path),
+    },
+    // Cell's own Bun runs no tool of npm.
+    entry: undefined,
+    beforeRelease: commandOf(isBun && line.startsWith(tool) ? `bun --bun run ${line}` : line),
+    todos: [...server.todos ?? [], ...todos],
   };
 }
 
@@ -83,7 +103,7 @@ function entryLine({ project, main, manager, scripts }: NpmProject): string {
   return entry === undefined ? "" : `${manager === "bun" ? "bun" : "node"} ${shellText(entry, "sh")}`;
 }
 
-function ownServer(npm: NpmProject, script: string, sources: readonly Source[]): Recipe {
+function ownServer(npm: NpmProject, script: string, sources: readonly Source[], migration = ""): Recipe {
   const line = mapSteps(
     script,
     (step) =>
@@ -99,7 +119,8 @@ function ownServer(npm: NpmProject, script: string, sources: readonly Source[]):
   const listens = line.includes("{port}") || WEB_PACKAGES.some((name) => npm.has(name)) ||
     sources.some(({ text }) => LISTENS.test(text));
   const entry = /^bun (?:run )?([\w./-]+\.[jt]sx?)$/.exec(line)?.[1];
-  const tools = line.split(/[ =/]/).filter((word) => npm.has(word) && !npm.dependencies.has(word));
+  const tools = line.split(/[ =/]/).filter((word) => npm.has(word) && !npm.dependencies.has(word))
+    .filter((word) => !migration.split(" ").includes(word));
   return {
     title: "A JavaScript program",
     build: [...npm.build(), ...npm.installForNodes()],
@@ -144,13 +165,4 @@ function builtFolders(npm: NpmProject, line: string): string[] {
     ),
   ];
   return [...new Set(folders)].filter((folder) => folder !== "");
-}
-
-function migrationTodos(npm: NpmProject): Todo[] {
-  const tool = ["prisma", "drizzle-kit", "knex", "sequelize-cli"].find((name) => npm.has(name));
-  return when(tool !== undefined, {
-    text:
-      `Nothing runs the migrations of ${tool}. To run them at each deploy, name the command in [cell] before_release.`,
-    isEssential: false,
-  });
 }

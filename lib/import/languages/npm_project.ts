@@ -2,6 +2,7 @@ import { join, relative } from "node:path";
 import { attempting } from "../../base/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
 import { valueAt } from "../../host/toml/mod.ts";
+import { NODE_TOOLS } from "../migrations/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { mapSteps } from "./command_line.ts";
 import { type Command, when } from "./recipe.ts";
@@ -113,9 +114,11 @@ export class NpmProject {
 
   /** The command that installs the dependencies for a node's platform. None without dependencies. */
   installForNodes(): Command[] {
-    if (this.dependencies.size === 0) return [];
+    // A migration may need any of the development tools, and the package gets only those that it does need.
+    const migrates = NODE_TOOLS.some((name) => this.has(name));
+    if (this.dependencies.size === 0 && !migrates) return [];
     // These scripts run after each installation, and usually call development tools.
-    const omitsTools = !["prepare", "postinstall"].some((name) => this.scripts.has(name));
+    const omitsTools = !migrates && !["prepare", "postinstall"].some((name) => this.scripts.has(name));
     switch (this.manager) {
       case "pnpm":
         if (this.hasOldPnpm) {

@@ -1,4 +1,5 @@
 import { CellError } from "../../base/mod.ts";
+import { railsMigration } from "../migrations/mod.ts";
 import {
   type ProjectFolder,
   type ProjectKind,
@@ -41,6 +42,7 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
   for (const name of ["release", ...manual]) recipes.delete(name);
   const first = recipes.has("web") ? "web" : [...recipes.keys()][0];
   if (first === undefined) return undefined;
+  const migrates = release !== undefined || recipes.get(first)!.beforeRelease !== undefined;
   const services = [...recipes].map(([name, recipe]) =>
     serviceProposal(project, {
       ...name === first ? withRelease(recipe, release) : { ...recipe, beforeRelease: undefined },
@@ -53,7 +55,7 @@ function propose(project: ProjectFolder, marker: string): Proposal | undefined {
         ...setting(
           "cell",
           "uses",
-          when(release && first === "web" && name !== first, first),
+          when(migrates && first === "web" && name !== first, first),
           "Starts after the migration.",
         ),
       ],
@@ -94,7 +96,11 @@ function recipesOf(project: ProjectFolder, lines: ReadonlyMap<string, string>): 
   const processes = [...lines].map(([name, line]) => ({ name, line, recipe: recipeForLine(project, line) }));
   const inImage = processes.some(({ recipe }) => recipe === undefined) ? imageRecipes(project, lines) : undefined;
   return inImage ??
-    new Map(processes.map(({ name, line, recipe }) => [name, recipe ?? withCommandData(project, withoutBuild(line))]));
+    new Map(
+      processes.map((
+        { name, line, recipe },
+      ) => [name, recipe ?? withCommandData(project, withoutBuild(project, line))]),
+    );
 }
 
 /** Returns the command line of each process, by the name of its service. */
@@ -121,7 +127,12 @@ function withRelease(recipe: Recipe, release: Recipe | undefined): Recipe {
   return { ...recipe, beforeRelease: release.command, exclude: [...new Set(exclude)] };
 }
 
-function withoutBuild(line: string): Recipe {
+function withoutBuild(project: ProjectFolder, line: string): Recipe {
   const text = "Cell knows no build for this project. If it has dependencies, install them with [cell] build.";
-  return { title: "A process of the Procfile", command: commandOf(line), todos: [{ text, isEssential: false }] };
+  return {
+    title: "A process of the Procfile",
+    command: commandOf(line),
+    beforeRelease: railsMigration(project),
+    todos: [{ text, isEssential: false }],
+  };
 }

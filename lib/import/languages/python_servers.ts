@@ -61,7 +61,23 @@ export function findServer(
     text: `Only the application of ${server.title} runs. For this one of Streamlit too, list both in a Procfile.`,
     isEssential: true,
   });
-  return { ...server, todos: [...server.todos ?? [], ...omitted] };
+  return {
+    ...server,
+    ...server.migrate === undefined && alembic(project, server),
+    todos: [...server.todos ?? [], ...omitted],
+  };
+}
+
+/** Alembic is often only a tool of development, and takes its paths from the folder of its settings. */
+function alembic(project: ProjectFolder, { packages, root }: PythonServer): Partial<PythonServer> {
+  const folder = [".", root, ...project.list(".")].find((name) => project.hasFile(join(name, "alembic.ini")));
+  if (folder === undefined) return {};
+  const isInPlace = folder === "." ||
+    !project.list(folder).some((name) => project.hasFile(join(folder, name, "env.py")));
+  const migrate = isInPlace
+    ? `alembic ${folder === "." ? "" : `-c ${shellText(`${folder}/alembic.ini`, "sh")} `}upgrade head`
+    : `cd ${shellText(folder, "sh")} && alembic upgrade head`;
+  return { migrate, packages: [...packages, "alembic"] };
 }
 
 function streamlit(sources: readonly Source[]): PythonServer | undefined {
