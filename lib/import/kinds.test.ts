@@ -380,7 +380,7 @@ test("a Procfile in a known language needs no image", () => {
 });
 
 test.each<[Files, string[]]>([
-  [{ "fly.toml": '[deploy]\n  release_command = "migrate"\n[[mounts]]' }, ["fly.toml:2", "fly.toml:3"]],
+  [{ "fly.toml": '[deploy]\n  release_command = "migrate"\n[[mounts]]' }, ["fly.toml:3"]],
   [{ "fly.toml": '# release_command = "migrate"' }, []],
   [{ "app.json": { scripts: { dokku: { predeploy: "migrate" } } } }, ["app.json:1"]],
   [{ "app.json": { expo: {} } }, []],

@@ -4,10 +4,10 @@ import { CellError, shellText, tolerating } from "../base/mod.ts";
 import { CONFIG_FILE } from "../package/mod.ts";
 import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, surveyCompose } from "./compose/mod.ts";
 import { withDatabases } from "./databases/mod.ts";
-import { withImageMigration } from "./image_release.ts";
-import { LANGUAGE_KINDS, MKDOCS_KIND, PROCFILE } from "./languages/mod.ts";
+import { LANGUAGE_KINDS, MKDOCS_KIND, PLATFORM_KINDS, PROCFILE } from "./languages/mod.ts";
 import { omissionTodos } from "./omissions.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
+import { withOwnImage } from "./own_image.ts";
 import { type Import, ProjectFolder, type ProjectKind } from "./proposal/mod.ts";
 import { unrunMigrationTodos } from "./unrun_migrations.ts";
 
@@ -15,8 +15,10 @@ import { unrunMigrationTodos } from "./unrun_migrations.ts";
 const APPLICATION_KINDS: readonly ProjectKind[] = [COMPOSE, PROCFILE];
 
 /** The table of kinds. The first row that proposes something wins. Beside a program, MkDocs makes only its manual. */
-const PROGRAM_KINDS: readonly ProjectKind[] = [PROCFILE, ...LANGUAGE_KINDS, DOCKERFILE, MKDOCS_KIND];
+const PROGRAM_KINDS: readonly ProjectKind[] = [PROCFILE, ...PLATFORM_KINDS, ...LANGUAGE_KINDS, DOCKERFILE, MKDOCS_KIND];
 const KINDS: readonly ProjectKind[] = [COMPOSE, ...PROGRAM_KINDS];
+/** The kinds whose file alone shows that a folder is a project. */
+const PROJECT_KINDS: readonly ProjectKind[] = KINDS.filter((kind) => !PLATFORM_KINDS.includes(kind));
 const FROM_COMMENT = "Imported with --from ";
 
 /**
@@ -31,7 +33,7 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
     ...found.todos,
     ...omissionTodos(unwatched, found, PROGRAM_KINDS),
     ...unrunMigrationTodos(unwatched, found),
-    ...otherPlatformTodos(project),
+    ...otherPlatformTodos(unwatched, found),
   ];
   return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
 }
@@ -83,7 +85,7 @@ function ownProgram(project: ProjectFolder): Import | undefined {
   for (const kind of PROGRAM_KINDS) {
     const [from] = markersIn(project, [kind]);
     const proposal = from && !kind.yields?.(project) && kind.propose(project, from);
-    if (proposal) return { ...withImageMigration(project, proposal, from), kind: kind.name, from };
+    if (proposal) return { ...withOwnImage(project, proposal, from), kind: kind.name, from };
   }
   return undefined;
 }
@@ -99,7 +101,7 @@ function fromFile(project: ProjectFolder, given: string): Import {
   for (const kind of kinds) {
     const proposal = kind.propose(project, from);
     if (proposal === undefined) continue;
-    const whole = kind === COMPOSE ? proposal : withDatabases(project, withImageMigration(project, proposal, from));
+    const whole = kind === COMPOSE ? proposal : withDatabases(project, withOwnImage(project, proposal, from));
     const files = whole.files.map(({ folder, settings }) => ({
       folder,
       settings: folder === "." ? [{ table: settings[0]!.table, comment: FROM_COMMENT + from }, ...settings] : settings,
@@ -112,11 +114,11 @@ function fromFile(project: ProjectFolder, given: string): Import {
 }
 
 function firstMarkers(): string {
-  return [...new Set(KINDS.map(({ markers }) => markers[0]))].join(", ");
+  return [...new Set(PROJECT_KINDS.map(({ markers }) => markers[0]))].join(", ");
 }
 
 /** The files of a project that indicate one of these kinds, at most one for each. */
-export function markersIn(project: ProjectFolder, kinds: readonly ProjectKind[] = KINDS): string[] {
+export function markersIn(project: ProjectFolder, kinds: readonly ProjectKind[] = PROJECT_KINDS): string[] {
   return [...new Set(kinds.flatMap(({ markers }) => markers.find((name) => project.hasFile(name)) ?? []))];
 }
 
@@ -129,7 +131,8 @@ function whyUnknown(project: ProjectFolder): string {
   if (!project.hasFolder(".")) return "expected a folder";
   const found = markersIn(project);
   const inner = project.list(".").filter((folder) =>
-    !folder.startsWith(".") && KINDS.some(({ markers }) => markers.some((name) => project.hasFile(`${folder}/${name}`)))
+    !folder.startsWith(".") &&
+    PROJECT_KINDS.some(({ markers }) => markers.some((name) => project.hasFile(`${folder}/${name}`)))
   );
   const why = found.length > 0
     ? `found ${found.join(" and ")}, but no start script and no known framework`

@@ -12,6 +12,7 @@
  *     proposal/   the project's folder, and the settings that are proposed for it
  *     migrations/ the commands that migrate a database
  *     compose/    Compose files and Dockerfiles
+ *     platforms/  the processes, jobs and variables in the files of Fly and Dokku
  *     languages/  the recipes for each language and site generator, workspaces, and Procfiles
  *     evidence/   the database servers that a program's files name
  *     add/        `cell add`: a database for an application

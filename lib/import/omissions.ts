@@ -49,7 +49,7 @@ export function omissionTodos(project: ProjectFolder, found: Import, kinds: read
 
 /** The files at the top of a folder for which a kind finds a program. */
 function programsIn(project: ProjectFolder, kinds: readonly ProjectKind[]): string[] {
-  const files = kinds.filter((kind) => kind !== PROCFILE).flatMap((kind) => {
+  const files = kinds.filter(({ name }) => name !== PROCFILE.name).flatMap((kind) => {
     const file = kind.markers.find((name) => project.hasFile(name));
     return file && tolerating(CellError, () => kind.propose(project, file) ?? false) !== false ? file : [];
   });

@@ -28,6 +28,8 @@ export { buildSettings, readDockerfile } from "./dockerfile.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";
 export { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 export type { Peer } from "./peers.ts";
+export { hasPassword } from "./passwords.ts";
+export { problemOf } from "./value_problem.ts";
 export { productionValue } from "./production_modes.ts";
 export { surveyCompose, type SurveyedService } from "./survey.ts";
 export { type Placed, Variables } from "./variables.ts";

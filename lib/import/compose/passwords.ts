@@ -324,6 +324,11 @@ export class Passwords {
   }
 }
 
+/** Whether a variable is a password, or contains one. */
+export function hasPassword(name: string, value: string): boolean {
+  return hasMark(new Passwords().hideValue(name, value, name));
+}
+
 /** Whether a password is hidden in a text. */
 export function hasMark(text: string): boolean {
   return text.includes("\0");

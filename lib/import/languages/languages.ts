@@ -40,13 +40,13 @@ function isBuiltInImage(project: ProjectFolder, { imageBuild }: Language): boole
   return DOCKERFILE.markers.some((name) => imageBuild?.test(project.text(name) ?? ""));
 }
 
-/** The recipe for a line of a Procfile; undefined if the project is in no known language. */
+/** The recipe for a line of a Procfile, or for an empty one for the project's server. Undefined for an unknown language. */
 export function recipeForLine(project: ProjectFolder, line: string): Recipe | undefined {
   const present = LANGUAGES.filter(({ markers }) => markers.some((name) => project.hasFile(name)))
     .filter((language) => language.programs !== undefined && !isBuiltInImage(project, language));
   const language = present.find(({ programs }) => programs!.test(line)) ??
     (project.hasFile("Gemfile") ? undefined : present[0]);
-  return language && recipeOf(language, project, line);
+  return language && recipeOf(language, project, line || undefined);
 }
 
 function recipeOf(language: Language, project: ProjectFolder, line?: string): Recipe | undefined {

@@ -1,7 +1,8 @@
 /** The recipes that build and start a program, one for each language. */
 export { javaBuildTexts } from "./java.ts";
 export { LANGUAGE_KINDS, MKDOCS_KIND } from "./languages.ts";
-export { PROCFILE } from "./procfile.ts";
+export { PLATFORM_KINDS, PROCFILE } from "./procfile.ts";
 export { positionOf, readSources, type Source } from "./sources.ts";
-export { ENV_FILES } from "./service_proposal.ts";
+export { commandOf } from "./command_line.ts";
+export { commandSecretTodos, ENV_FILES } from "./service_proposal.ts";
 export { usedFolders, workspaceOf } from "./workspace.ts";

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { buildVariables } from "../../project/build/mod.ts";
 import { isPlaceholder, parseEnvironment } from "../../package/mod.ts";
 import { productionValue, withPasswordVariables } from "../compose/mod.ts";
+import { flyVariables } from "../platforms/mod.ts";
 import {
   type ProjectFolder,
   type Proposal,
@@ -16,6 +17,8 @@ import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
 /** The files with a program's variables, the one for a server first. */
 export const ENV_FILES: readonly string[] = [".env.production", ".env", ".env.local"];
 
+type Variables = Record<string, string>;
+
 /** The service that runs a recipe. */
 export interface Placement {
   readonly name: string;
@@ -26,9 +29,12 @@ export interface Placement {
 
 /** Turns a recipe into the `cell.toml` of one service. Throws INVALID_ARGUMENT for a malformed `.env`. */
 export function serviceProposal(project: ProjectFolder, given: Recipe, placement: Placement): Proposal {
-  const recipe = withProductionModes(project, given);
   const { name, folder } = placement;
-  const { title, image, build = [], data = [], caches = [], possibleData = [], env = {}, http } = recipe;
+  const ofFly = given.command && flyVariables(project, name, given.image !== undefined);
+  // An image listens at the port of its settings, and otherwise at the one that Cell sets.
+  const { PORT: _port, ...env } = { ...productionModes(project, given), ...ofFly?.env, ...given.env } as Variables;
+  const recipe = { ...given, env };
+  const { title, image, build = [], data = [], caches = [], possibleData = [], http } = recipe;
   const { commands: [command, beforeRelease], secrets } = withPasswordVariables([recipe.command, recipe.beforeRelease]);
   const disposable = (recipe.disposable ?? caches).filter((cache) => !data.some((path) => path.startsWith(cache)));
   const file = join(folder, "cell.toml");
@@ -66,7 +72,7 @@ export function serviceProposal(project: ProjectFolder, given: Recipe, placement
     ...setting(
       "cell",
       "secrets",
-      [...envFile ? secretNames(project, recipe, envFile) : [], ...secrets],
+      [...new Set([...envFile ? secretNames(project, recipe, envFile) : [], ...secrets, ...ofFly?.secrets ?? []])],
       envFile && `The variables of ${envFile}.`,
     ),
     ...Object.entries(env).flatMap(([key, value]) => setting("cell.env", key, value)),
@@ -78,7 +84,9 @@ export function serviceProposal(project: ProjectFolder, given: Recipe, placement
   ];
   const choices = [
     `${name}: ${title}`,
-    command === undefined ? `${name} serves ${http?.static}` : `${name} runs ${recipe.entry ?? shown(command)}`,
+    command === undefined
+      ? `${name} serves ${http?.static}`
+      : `${name} runs ${recipe.entry ?? (shown(command) || "the image's command")}`,
     ...when(http === undefined, `${name} has no [cell.http], so it gets no requests`),
     ...beforeRelease === undefined ? [] : [`${name} runs ${shown(beforeRelease)} before each release`],
     ...when(data.length > 0, `${name} keeps ${data.join(", ")} across deploys`),
@@ -88,6 +96,7 @@ export function serviceProposal(project: ProjectFolder, given: Recipe, placement
   const todos = [
     ...recipe.todos ?? [],
     ...commandSecretTodos(file, name, secrets),
+    ...ofFly?.todos ?? [],
     ...when(envFile !== undefined, {
       text:
         `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
@@ -133,12 +142,12 @@ function optional(text: string, ...lines: string[]): Todo {
   return { text, lines, isEssential: false };
 }
 
-/** Adds the value for production of each variable with which an env file switches to development. */
-function withProductionModes(project: ProjectFolder, recipe: Recipe): Recipe {
+/** The value for production of each variable with which an env file switches to development. */
+function productionModes(project: ProjectFolder, recipe: Recipe): Variables {
   const file = recipe.command && ENV_FILES.find((name) => project.hasFile(name));
   const modes = Object.entries(file ? parseEnvironment([], project.text(file), file) : {})
     .map(([name, value]) => [name, productionValue(name, value)]).filter(([, value]) => value !== undefined);
-  return { ...recipe, env: { ...Object.fromEntries(modes), ...recipe.env } };
+  return Object.fromEntries(modes);
 }
 
 /** The commands that make a file's variables secrets. A secret would override a variable of the recipe. */

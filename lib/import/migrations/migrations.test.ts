@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { test } from "bun:test";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { expectParts, type Files, importFiles } from "../testing/import_files.ts";
