@@ -33,7 +33,13 @@ export function withOwnImage(project: ProjectFolder, proposal: Proposal, from: s
   if (command === undefined && ofFly === undefined) return proposal;
   return {
     ...proposal,
-    files: files.map((one) => one === host ? { ...one, settings } : one),
+    files: files.map((one) => {
+      if (one === host) return { ...one, settings };
+      const waits = command !== undefined && images.includes(one) && valueOf(one, "uses") === undefined;
+      return waits
+        ? { ...one, settings: [...one.settings, ...setting("cell", "uses", [name], "Starts after the migration.")] }
+        : one;
+    }),
     choices: [...proposal.choices, ...command ? [`${name} runs ${command.join(" ")} before each release`] : []],
     todos: [...proposal.todos, ...commandSecretTodos("cell.toml", name, secrets), ...ofFly?.todos ?? []],
   };

@@ -43,6 +43,13 @@ test.each<[string, Files, string[]]>([
   }, [
     "!Move it to dependencies",
   ]],
+  ["Prisma's schema in another folder", {
+    "package.json": {
+      scripts: { start: "node a.js" },
+      dependencies: { prisma: "6" },
+      prisma: { schema: "db/a.prisma" },
+    },
+  }, ["prisma migrate deploy"]],
   ["Prisma with MongoDB", { ...node({ prisma: "7" }), "prisma/schema.prisma": 'provider = "mongodb"' }, [
     "!before_release",
   ]],
@@ -61,7 +68,10 @@ test.each<[string, Files, string[]]>([
   ["Rails whose entrypoint loads the seeds", { ...RAILS, ...IMAGE, "bin/docker-entrypoint": "rails db:prepare" }, [
     "rails db:prepare",
   ]],
-  ["Rails with a Procfile", { ...RAILS, ...IMAGE, Procfile: "web: puma" }, ["rails db:migrate"]],
+  ["Rails with a Procfile", { ...RAILS, ...IMAGE, Procfile: "web: puma\njobs: sidekiq" }, [
+    "rails db:migrate",
+    'uses = ["web"]',
+  ]],
   ["Django in Compose", { ...compose({ build: "." }), ...IMAGE, "manage.py": "" }, [
     'before_release = ["python manage.py migrate --noinput"]',
     'uses = ["db"]',

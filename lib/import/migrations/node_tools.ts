@@ -40,7 +40,8 @@ const TOOLS: readonly Tool[] = [
     step: /\bprisma migrate deploy\b.*/,
     // Prisma has no migrations for MongoDB.
     isSetUp: (project) =>
-      project.list(".").some((name) => /^prisma(?:\.config\.\w+)?$/.test(name)) &&
+      (project.list(".").some((name) => /^prisma(?:\.config\.\w+)?$/.test(name)) ||
+        /"prisma"\s*:\s*\{[^}]*"schema"/.test(textOf(project, "package.json"))) &&
       !textOf(project, "prisma/schema.prisma").includes('"mongodb"'),
     firstStep: (project) =>
       project.hasFile("prisma/schema.prisma") && project.list("prisma/migrations").length === 0 &&
