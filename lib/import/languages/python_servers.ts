@@ -68,15 +68,17 @@ export function findServer(
   };
 }
 
-/** Alembic is often only a tool of development, and takes its paths from the folder of its settings. */
+/** Alembic is often only a tool of development. It runs in the server's folder, so that both open one SQLite file. */
 function alembic(project: ProjectFolder, { packages, root }: PythonServer): Partial<PythonServer> {
-  const folder = [".", root, ...project.list(".")].find((name) => project.hasFile(join(name, "alembic.ini")));
-  if (folder === undefined) return {};
-  const isInPlace = folder === "." ||
-    !project.list(folder).some((name) => project.hasFile(join(folder, name, "env.py")));
-  const migrate = isInPlace
-    ? `alembic ${folder === "." ? "" : `-c ${shellText(`${folder}/alembic.ini`, "sh")} `}upgrade head`
-    : `cd ${shellText(folder, "sh")} && alembic upgrade head`;
+  const file = [".", root, ...project.list(".")].map((folder) => join(folder, "alembic.ini"))
+    .find((path) => /^[\w./-]+$/.test(path) && project.hasFile(path));
+  if (file === undefined) return {};
+  const location = /^script_location *= *([\w./-]+) *$/m.exec(project.text(file)!)?.[1];
+  // Its command has no option for a relative location that counts from another folder.
+  const migrate = location === undefined || project.hasFolder(location)
+    ? `alembic ${file === "alembic.ini" ? "" : `-c ${file} `}upgrade head`
+    : `python3 -c "from alembic import command, config; c = config.Config('${file}'); ` +
+      `c.set_main_option('script_location', '${join(dirname(file), location)}'); command.upgrade(c, 'head')"`;
   return { migrate, packages: [...packages, "alembic"] };
 }
 

@@ -59,10 +59,17 @@ test.each<[string, Files, string[]]>([
   ]],
   ["Knex", { ...node({ knex: "3" }), "knexfile.js": "", "migrations/1.js": "" }, ["knex migrate:latest", "!must"]],
   ["Knex without migrations", node({ knex: "3" }), ["!before_release"]],
-  ["Alembic in a folder", { ...FASTAPI, "src/alembic.ini": "", "src/migrations/env.py": "" }, [
-    "cd src && exec python3 -m alembic upgrade head",
-    " alembic ",
+  ["Alembic in a folder", {
+    ...FASTAPI,
+    "src/alembic.ini": "script_location = migrations",
+    "src/migrations/env.py": "",
+  }, [
+    "'script_location', 'src/migrations'",
+    "uvicorn alembic",
     "!must",
+  ]],
+  ["Alembic with a location of its own", { ...FASTAPI, "src/alembic.ini": "script_location = %(here)s/migrations" }, [
+    "python3 -m alembic -c src/alembic.ini upgrade head",
   ]],
   ["Rails in an image", { ...RAILS, ...IMAGE }, ['before_release = ["bundle exec rails db:migrate"]', "!must"]],
   ["Rails whose entrypoint loads the seeds", { ...RAILS, ...IMAGE, "bin/docker-entrypoint": "rails db:prepare" }, [
