@@ -37,6 +37,12 @@ test.each<[string, Files, string[]]>([
       cron: [{ command: "a", schedule: "@every 5m" }, { command: "b", schedule: "@daily", maintenance: true }],
     },
   }, ["!cron =", "must app.json Cell does not run job 1", "job 2"]],
+  ["cron beside a program that does not listen", { ...NODE, ...CRON, "a.js": "" }, ["cron =", "!\n[cell.http]"]],
+  ["cron at the top of a workspace", {
+    ...CRON,
+    "package.json": { workspaces: ["api"], scripts: { start: "turbo start" } },
+    "api/package.json": NODE["package.json"],
+  }, ["in cells/api/cell.toml", "must app.json Cell does not run job 1"]],
   ["cron beside a Compose file", { ...COMPOSE, ...CRON }, ["must app.json Cell does not run job 1"]],
   ["Fly's processes", { ...NODE, ...PROCESSES }, ["in cells/web/cell.toml", "in cells/billing/cell.toml", "!must"]],
   ["Fly's processes run in its image", {

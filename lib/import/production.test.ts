@@ -37,6 +37,12 @@ test.each<[string, Files, string[]]>([
     "cell secret rm shop APP_DEBUG",
     "cell secret set shop APP_KEY --new",
   ]],
+  ["a stage and a server for development", {
+    Dockerfile: "FROM a AS dev",
+    "compose.yml": {
+      services: { web: { ...WEB, build: { target: "dev" } }, api: { image: "a", command: "uvicorn a:b --reload" } },
+    },
+  }, ["must compose.yml:1 web builds the stage dev", "must compose.yml:1 api starts a server for development"]],
   ["placeholders are generated or asked for", {
     "compose.yml": {
       services: {

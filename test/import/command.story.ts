@@ -49,3 +49,21 @@ test("a program that takes its port from a variable of its own gets {port} there
   await node.ok(["deploy", "shop"]);
   expect((await node.ok(["exec", "shop", "--", "printenv", "LISTEN"])).stdout).toBe("127.0.0.1:0\n");
 });
+
+test("a migration runs at the first deploy, although its tool is a devDependency", async () => {
+  await using node = new ClusterNode("node");
+  await node.up();
+  const manifest = { scripts: { start: "node a.cjs" }, devDependencies: { "drizzle-kit": "file:../kit" } };
+  node.write("shop/package.json", JSON.stringify(manifest));
+  node.write(
+    "shop/a.cjs",
+    'require("http").createServer((_, r) => r.end()).listen(process.env.PORT, process.env.HOST);',
+  );
+  node.write("shop/drizzle.config.ts", "");
+  node.write("shop/drizzle/0000_first.sql", "");
+  node.write("kit/package.json", JSON.stringify({ name: "drizzle-kit", version: "1.0.0", bin: "bin.js" }));
+  node.write("kit/bin.js", '#!/usr/bin/env node\nrequire("fs").writeFileSync("state", process.argv[2]);');
+  await node.ok(["import", "shop"]);
+  await node.ok(["deploy", "shop"], { env: { npm_config_offline: "true", npm_config_audit: "false" } });
+  expect((await node.ok(["exec", "shop", "--", "cat", "state"])).stdout).toBe("migrate");
+});

@@ -12,6 +12,8 @@ const MODES: readonly [names: RegExp, values: ReadonlyMap<string, string>][] = [
   [/(?:^|_)DEBUG$/, new Map(Object.entries({ true: "false", True: "False", TRUE: "FALSE", on: "off", 1: "0" }))],
 ];
 
+const DEVELOPMENT_SERVER = /\b(?:(?:run|yarn|pnpm|fastapi|next|nuxt) (?:start:)?dev|runserver|nodemon)\b| --reload\b/;
+
 /** The value that production needs instead; undefined unless the variable switches to development. */
 export function productionValue(name: string, value: string): string | undefined {
   return MODES.find(([names]) => names.test(name))?.[1].get(value);
@@ -19,7 +21,18 @@ export function productionValue(name: string, value: string): string | undefined
 
 /** Replaces the modes that come from an env file or the shell. The user decides about those of the Compose file. */
 export function chooseProductionModes({ notes }: Context, services: readonly Service[]): void {
-  for (const { name: service, env, entry } of services) {
+  for (const { name: service, env, entry, commands } of services) {
+    const stage = entry.get("build").get("target");
+    if (/^(?:dev|development|local)$/.test(stage.text() ?? "")) {
+      notes.demand(
+        stage.at,
+        `${service} builds the stage ${stage.text()}. Name the one for production in its cell.toml`,
+      );
+    }
+    if (DEVELOPMENT_SERVER.test(commands.get("command")?.join(" ") ?? "")) {
+      const text = `${service} starts a server for development. Write the command for production into its cell.toml`;
+      notes.demand(entry.get("command").at, text);
+    }
     const written = entry.get("environment");
     const lines = written.isMapping
       ? [...written.fields()].map(([name, { value }]) => `${name}=${value}`)

@@ -18,6 +18,7 @@ import { withAssignedAddress } from "./listen_address.ts";
 import { recipeForLine } from "./languages.ts";
 import { type Recipe, when } from "./recipe.ts";
 import { serviceProposal } from "./service_proposal.ts";
+import { WORKSPACE } from "./workspace_kind.ts";
 
 /** An application with a service for each process. Only `web` gets requests, as on Heroku. */
 export const PROCFILE: ProjectKind = {
@@ -68,8 +69,9 @@ function proposeForFly(project: ProjectFolder, marker: string): Proposal | undef
 }
 
 function proposeForJobs(project: ProjectFolder, marker: string): Proposal | undefined {
-  const hasServer = recipeForLine(project, "") ?? imageRecipes(project, new Map());
-  if (hasServer === undefined || runnableJobs(project).length === 0) return undefined;
+  // In a workspace, nothing says which package a job belongs to.
+  if (runnableJobs(project).length === 0 || WORKSPACE.propose(project, marker) !== undefined) return undefined;
+  if ((recipeForLine(project, "") ?? imageRecipes(project, new Map())) === undefined) return undefined;
   return propose(project, marker, { lines: new Map([[project.name, ""]]), web: project.name });
 }
 
@@ -115,7 +117,7 @@ function propose(project: ProjectFolder, marker: string, processes: Processes): 
   const services = [...recipes].map(([name, recipe]) =>
     serviceProposal(project, {
       ...name === first ? withRelease(recipe, release) : { ...recipe, beforeRelease: undefined },
-      http: name === web ? recipe.http ?? {} : undefined,
+      http: name === web ? recipe.http ?? (lines.get(web) === "" ? undefined : {}) : undefined,
     }, {
       name,
       folder: `${SERVICES_FOLDER}/${name}`,
