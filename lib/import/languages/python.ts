@@ -31,15 +31,16 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const line = given ?? server?.line;
   if (line === undefined) return undefined;
   const packages = new PythonPackages(project);
-  // `django-admin startproject` writes no list of dependencies.
+  const migrate = server?.migrate ?? (project.hasFile("alembic.ini") ? "alembic upgrade head" : undefined);
+  // `django-admin startproject` writes no list of dependencies, and Alembic may be one for development.
   const needed = [
     ...when(server?.title === "Django", "django"),
     ...when(given === undefined, ...server?.packages ?? []),
+    ...when(migrate?.includes("alembic"), "alembic"),
   ];
-  const install = packages.install(needed, line);
+  const install = packages.install([...new Set(needed)], line);
   const assets = server && assetBuild(project, sources);
   const prepare = WEB_SERVER.test(line) ? server?.prepare : undefined;
-  const migrate = server?.migrate ?? (project.hasFile("alembic.ini") ? "alembic upgrade head" : undefined);
   const start = withInterpreter(line, packages);
   const root = server?.root ?? (project.hasFolder("src") ? "src" : ".");
   return {
