@@ -31,9 +31,14 @@ export async function trialServiceProblem(selfCommand: SelfCommand): Promise<str
   const enter = (pid: number): Launch =>
     enterSandboxConfined(launcher, pid, { command: ["/bin/sh", "-c", ":"], env: {}, files: [] });
   return await tryWorker(sandbox.wrap(worker, { read: [], folder }).launch, {
-    call: async () => void await fetch("http://service/", { unix: join(folder, SOCKET) }),
+    call: () => callAt(join(folder, SOCKET)),
     enter: sandbox.level === "bubblewrap" && canEnterSandboxes() ? enter : undefined,
   });
+}
+
+async function callAt(socket: string): Promise<void> {
+  const { status } = await fetch("http://service/", { unix: socket });
+  if (status !== 200) throw new Error(`the trial's service has answered with status ${status}`);
 }
 
 /** The side of `trialServiceProblem` that runs in the sandbox. It exits, and prints the reason of a failure. */

@@ -59,7 +59,7 @@ export function jobsOf(target: Target, paths: readonly string[]): Job[] {
   }
   const groups = Map.groupBy(files.filter((file) => !isLong(file)), (file) => groupOf(file, paths));
   return [
-    ...paths.length === 0 && !process.env["ONLY"] ? checks : [],
+    ...paths.length === 0 && target !== "machines" && !process.env["ONLY"] ? checks : [],
     ...[...groups].map(([name, files]) => ({ name, files, cost: costOf(name) })),
     ...files.filter(isLong).flatMap(longJobs),
   ];

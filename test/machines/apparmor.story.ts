@@ -32,7 +32,7 @@ describe.skipIf(lacksGuest())("under AppArmor", () => {
 
   test("a profile of the machine does not attach to the program at its path in an image", async () => {
     await vps.shell(`echo 'profile nothing /{,usr/}bin/whoami {}' | apparmor_parser -r; ! whoami`);
-    expect(await vps.shell("cell exec db -- whoami </dev/null")).toBe("postgres\n");
+    expect(await vps.shell("cell exec db -- whoami </dev/null")).toBe("cell\n");
     await vps.shell("cell stop db");
   });
 

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { HOUR } from "../../lib/base/mod.ts";
 import { until } from "../harness/mod.ts";
-import { DebianGuest, GUEST_MS_MAX, lacksGuest } from "./fixtures/debian_guest.ts";
+import { CELL, DebianGuest, GUEST_MS_MAX, lacksGuest } from "./fixtures/debian_guest.ts";
 import { Ledger, POSTGRES, SQLITE, TABLE } from "./fixtures/ledger.ts";
 import { deployPostgres } from "./fixtures/postgres.ts";
 import { confirmRow, cutInside } from "./fixtures/power_cut.ts";
@@ -41,7 +41,7 @@ async function cutBackups(vps: DebianGuest, written: readonly Ledger[]): Promise
   await cutInside(vps, CUTS, async (round) => {
     await vps.shell(`install -d -o cell /srv/backup-${round}; sync /srv`);
     const run = async (): Promise<void> => {
-      expect(await vps.shell(`${WITH_KEY} cell backup --to /srv/backup-${round}`)).toContain("is complete up to");
+      expect(await vps.shell(`${WITH_KEY} ${CELL} backup --to /srv/backup-${round}`)).toContain("is complete up to");
     };
     const check = async (wasCut: boolean): Promise<void> => {
       await expectWhole(written);
@@ -59,7 +59,7 @@ async function cutRestores(vps: DebianGuest, ledgers: readonly Ledger[]): Promis
     const [ledger, other] = [ledgers[round % 2]!, ledgers[1 - round % 2]!];
     const { service } = ledger.engine;
     await confirmRow(ledger);
-    const run = (): Promise<unknown> => vps.shell(`cell data restore ${service} --at ${at} --yes`);
+    const run = (): Promise<unknown> => vps.shell(`${CELL} data restore ${service} --at ${at} --yes`);
     const check = async (wasCut: boolean): Promise<void> => {
       const [found] = await Promise.all([ledger.read(), other.expectWhole()]);
       expect([saved[round % 2], ...wasCut ? [ledger.confirmed] : []]).toContainEqual(found);
@@ -74,7 +74,7 @@ async function untilBackedUp(vps: DebianGuest): Promise<string> {
   const now = (await vps.until(NOW)).trim();
   for (const { service } of [SQLITE, POSTGRES]) {
     const completeAt = async (): Promise<string> =>
-      JSON.parse(await vps.until(`sleep 5; cell data ${service} --json`)).backup?.completeAt ?? "";
+      JSON.parse(await vps.until(`sleep 5; ${CELL} data ${service} --json`)).backup?.completeAt ?? "";
     await until(async () => await completeAt() > now, `the backup of ${service}`, GUEST_MS_MAX);
   }
   return (await vps.until(NOW)).trim();
@@ -89,8 +89,13 @@ describe.skipIf(lacksGuest())("on Debian 13", () => {
     await original.cell("setup", "root@vps");
     SQLITE.write(original, 0);
     await original.cell("deploy", "./notes", ...original.remote);
-    expect(await deployPostgres(original, `CREATE EXTENSION amcheck; ${TABLE}; SELECT 6 * 7`)).toEndWith("42");
-    // The test's image calls initdb with --no-sync. The block tests the disk itself: it is written, but not flushed.
+    const shrink = [
+      "UPDATE pg_database SET datistemplate = false",
+      "DROP DATABASE template0",
+      "DROP DATABASE template1",
+    ];
+    expect(await deployPostgres(original, ...shrink, "CREATE EXTENSION amcheck", TABLE, "SELECT 6 * 7")).toBe("42");
+    // The block tests the disk itself: it is written, but not flushed.
     await original.shell(`systemctl stop cell-nucleus; head -c 4096 /dev/zero >block; sync
       yes | dd of=block bs=4096 count=1 iflag=fullblock oflag=direct conv=notrunc; grep -c y block`);
     await original.cutPower();
