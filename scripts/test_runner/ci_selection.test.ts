@@ -28,7 +28,7 @@ test("every run has a story of each folder within the budget, and consecutive co
 test("a changed source selects its stories, a fixture those of its folder, and a story itself", () => {
   expect(chosenOf(select([]))).not.toContain(SHM[1]!);
   expect(chosenOf(select([["lib/shm/ring/ring.ts"]]))).toEqual(expect.arrayContaining(SHM));
-  expect(chosenOf(select([["test/gateway/fixtures/site.ts"]]))).toContain(GATEWAY[9]!);
+  expect(select([["test/gateway/fixtures/site.ts"]]).changed).toEqual(GATEWAY.slice(1, 5));
   expect(select([[SHM[1]!.name, "LICENSE"]]).changed).toEqual([SHM[1]!]);
 });
 

@@ -10,8 +10,14 @@ import { isWithin } from "./find_tests.ts";
 import { estimateMs } from "./job_queue.ts";
 import { type Job, moduleOf } from "./jobs.ts";
 
-/** The time for stories and their tools on two cores. The rest of CI's 30 minutes is for the build, Debian's packages, `make test` and repeats. */
-export const BUDGET_MS: number = 40 * MINUTE;
+/**
+ * The limit of `estimateMs` for stories and their tools on two cores. It counts a tool once for each folder that needs it,
+ * so the real time is about two thirds of it. The rest of CI's 30 minutes is for the build, Debian's packages, `make test`
+ * and repeats.
+ */
+export const BUDGET_MS: number = 38 * MINUTE;
+/** The part of it that the stories for recent changes may take. */
+const CHANGES_MS = 2 * MINUTE;
 /** Every story runs in one of this many consecutive commits. */
 export const TURNS = 40;
 /** A longer story, with its tools, stands for its folder only if the folder has no shorter one. */
@@ -30,8 +36,8 @@ export interface Selection {
 }
 
 /**
- * Takes the core, the stories whose turn it is, and one of each other folder. The stories for each of `changes` then fill
- * the budget. `commitCount` is the length of the history, which counts the turns.
+ * Takes the core, the stories whose turn it is, and one of each other folder. The stories for each of `changes` follow
+ * while they fit. `commitCount` is the length of the history, which counts the turns.
  */
 export function selectForCi(stories: readonly Job[], changes: readonly string[][], commitCount: number): Selection {
   const within = (path: string): Job[] =>
@@ -51,7 +57,8 @@ export function selectForCi(stories: readonly Job[], changes: readonly string[][
   const core = take(CORE.flatMap(within));
   const turn = take(turnsOf(stories)[commitCount % TURNS]!);
   const folders = [...Map.groupBy(stories, folderOf).values()].flatMap(oneOf);
-  const changed = take(changes.flatMap(pathsToTest).flatMap(within), BUDGET_MS);
+  const limitMs = Math.min(BUDGET_MS, estimateMs([...chosen], CORES) + CHANGES_MS);
+  const changed = take(changes.flatMap(pathsToTest).flatMap(within), limitMs);
   return { core, turn, folders, changed, leftOut: stories.filter((job) => !chosen.has(job)) };
 }
 

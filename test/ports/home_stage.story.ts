@@ -4,6 +4,7 @@ import { machine } from "node:os";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { VISITOR_ROUTE_COMMAND } from "../../lib/host/sys/namespaces/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { ADDRESSES } from "../harness/home_network.ts";
 import { run } from "../harness/install_tool.ts";
@@ -88,6 +89,10 @@ test.skipIf(whyNoHomeStage() !== undefined || lacksTools("git", "ssh", "curl") |
   "mosquitto and Gitea on a board are reached at the VPS, also after a second deploy and a failover",
   async () => {
     await using stage = await HomeStage.start({ rttMs: 30 });
+    // The unit of `cell setup` does this.
+    for (const name of ["vps", "ann", "bob"] as const) {
+      await run(["nsenter", `--net=${stage.network.namespacePath(name)}`, "sh", "-c", VISITOR_ROUTE_COMMAND], "/");
+    }
     const vps = stage.node("vps");
     const visitor = new Visitor(stage);
     await prepare(vps);

@@ -1,9 +1,10 @@
 /**
- * Unpacks Debian's mosquitto, and Gitea and Valkey of conda-forge. It installs no system package.
+ * Unpacks Debian's mosquitto and Redis, and Gitea and Valkey of conda-forge. It installs no system package.
  *
  * @takes 30 seconds
  */
 import { join } from "node:path";
+import "../data/databases/install_tools.ts";
 import { installTool, run, unpackDebianPackages } from "../harness/install_tool.ts";
 import { TOOLS } from "./tools.ts";
 

@@ -6,12 +6,13 @@ import { isWithin, testsIn } from "../../scripts/test_runner/find_tests.ts";
 import { estimateMs } from "../../scripts/test_runner/job_queue.ts";
 import { jobsOf } from "../../scripts/test_runner/jobs.ts";
 import { CORE } from "./core.ts";
+import { ON_DEBIAN_13 } from "./debian_13.ts";
 import { NEVER_REPEATED } from "./never_repeated.ts";
 import { STORIES_BY_SOURCE } from "./stories_by_source.ts";
 
 test("every path in the tables exists", () => {
   const files = testsIn(".");
-  const paths = [...CORE, ...NEVER_REPEATED, ...Object.values(STORIES_BY_SOURCE).flat()];
+  const paths = [...CORE, ...NEVER_REPEATED, ...ON_DEBIAN_13, ...Object.values(STORIES_BY_SOURCE).flat()];
   expect(paths.filter((path) => !files.some((file) => isWithin(file, [path])))).toEqual([]);
   expect(Object.keys(STORIES_BY_SOURCE).filter((path) => !existsSync(path))).toEqual([]);
 });

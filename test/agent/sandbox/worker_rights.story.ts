@@ -143,7 +143,7 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksLevel("landlock"))("a worker", 
   });
 
   test("makes a backup only without a sandbox", async () => {
-    const script = 'folder=$(mktemp -d); "$CELL" backup "$folder/node"; ls "$folder"; rm -r "$folder"';
+    const script = 'folder=$(mktemp -d); "$CELL" backup --keys "$folder/node"; ls "$folder"; rm -r "$folder"';
     for (const probe of COLUMNS) {
       const expected = probe === "off" ? /\d services.*\nnode$/ : /^error: .*a sandbox hides the node's files.*$/;
       expect(await probes.get(probe)!.call("shell", [script]), probe).toMatch(expected);
