@@ -133,6 +133,14 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
     expect(await sh("web", "until wget -qO- http://db:5432/cgi-bin/peer; do sleep 0.1; done")).toBe("10.0.2.100 db\n");
   });
 
+  test("the name server knows the services of uses, also beside a program that has port 53", async () => {
+    const lookUp = "nslookup -type=a db 2>&1 | grep -A1 ^Name:";
+    expect(await sh("web", lookUp)).toBe("Name:\tdb\nAddress: 127.0.1.1\n");
+    const server = 'command = ["httpd", "-f", "-p", "53", "-h", "/www"]\nuses = ["db"]\n[cell.tcp]\nport = 53';
+    await ok("deploy", source("names", server));
+    expect(await sh("names", lookUp)).toBe("Name:\tdb\nAddress: 127.0.1.1\n");
+  });
+
   test("a restart sends the image's stop signal, and keeps the files", async () => {
     expect(await sh("web", "echo shared >/www/note; wget -qO- http://127.0.0.1/note")).toBe("shared\n");
     await ok("restart", "web");

@@ -42,6 +42,7 @@ export async function openTunnels(
     warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
   });
   if (joinsNetwork) await (await import("./shared_network.ts")).joinNetwork(container, optionsOf);
+  else if (container !== undefined) await (await import("./name_server.ts")).serveUsedNames(container);
   const portOf = async (used: string, host: string): Promise<number> => {
     const isPeer = Object.hasOwn(peers ?? {}, used);
     const options = { ...optionsOf(used), ...isPeer && { exposedPort: MAIN_PORT } };

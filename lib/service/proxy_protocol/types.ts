@@ -8,6 +8,10 @@ export const ERROR_PAGE_BYTES_MAX: number = 256 * KIB;
 export interface ImageSettings {
   /** The value of `image`, as it was written. */
   readonly reference: string;
+  /** The context of a Dockerfile, relative to the service's folder. @default the Dockerfile's folder */
+  readonly buildContext?: string;
+  /** The arguments of a Dockerfile: each is NAME=VALUE, or the name of a variable of the deploy. */
+  readonly buildArgs?: readonly string[];
   /** Replaces the image's Entrypoint and drops its Cmd. An empty list leaves only `command`. */
   readonly entrypoint?: readonly string[];
   /** "USER" or "USER:GROUP", as names or numbers. */
