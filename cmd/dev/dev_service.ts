@@ -4,10 +4,8 @@ import {
   type BuiltPackage,
   type FoundImage,
   programSettings,
-  REGISTRY_LOGIN_SECRET,
   type ServiceIdentity,
   serviceSource,
-  sourceFolder,
 } from "../../lib/package/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
@@ -239,11 +237,8 @@ export class DevService {
   }
 
   async #obtainImage(reference: string): Promise<FoundImage> {
-    const service = this.identity.name;
-    const folder = sourceFolder(this.identity);
-    const login = this.#variables().values[REGISTRY_LOGIN_SECRET];
     await this.context.ready();
-    return await this.#image.obtain({ service, reference, ...login !== undefined && { login } }, folder);
+    return await this.#image.obtain(reference, this.identity, this.#variables().values);
   }
 
   #needed(config: BuiltPackage["config"]): string[] {

@@ -27,6 +27,7 @@ const QUERIES: readonly AgentMethod[] = [
   "packageFilePages",
   "packageImports", "packageImages",
   "waitingApp", "tryBackup", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
+  "builder",
 ];
 
 /**
@@ -54,7 +55,7 @@ const APP_CHANGES = [
 
 /** All methods that a deploy-only ssh key may call, by service. */
 const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
-  [NUCLEUS, [...QUERIES, ...CHANGES, ...APP_CHANGES, "storePackage", "storePackageChanges", "tunnel"]],
+  [NUCLEUS, [...QUERIES, ...CHANGES, ...APP_CHANGES, "storePackage", "storePackageChanges", "buildImage", "tunnel"]],
   ["gateway", ["status"]],
   ["consensus", ["members"]],
 ]);
@@ -83,14 +84,20 @@ export class DeployOnly {
   }
 
   /** Returns wrappers that check the arguments of the restricted methods of `agent`. */
-  checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage" | "storePackageChanges"> {
+  checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage" | "storePackageChanges" | "buildImage"> {
+    const assertNoRole = (subject: Subject): Promise<void> => this.#assertNoRole(agent, subject);
     const check = (method: AgentMethod, index: number) => [method, async (...args: unknown[]) => {
-      for (const subject of [args.at(index)].flat()) await this.#assertNoRole(agent, subject as Subject);
+      for (const subject of [args.at(index)].flat()) await assertNoRole(subject as Subject);
       return await Reflect.apply(agent[method], agent, args);
     }];
     const checked = [...CHANGES.map((method) => check(method, 0)), ...APP_CHANGES.map((method) => check(method, -1))];
     return {
       ...Object.fromEntries(checked),
+      // A build can read the secrets of its service.
+      async *buildImage(order) {
+        await assertNoRole(order.service);
+        yield* agent.buildImage(order);
+      },
       // Store a package for another node on this node too, because the check for built-in roles reads its manifest
       // here.
       async storePackage(sha256, archive) {

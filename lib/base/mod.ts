@@ -124,3 +124,5 @@ export { conditionFor, GUARDS, isNodeFeature, lackedFeatureText } from "./node_f
 export * from "./header_list.ts";
 export { logFailure } from "./log_failure.ts";
 export { withoutRepeats } from "./without_repeats.ts";
+export { eventsOf } from "./event_stream.ts";
+export { outputLines } from "./output_lines.ts";

@@ -1,4 +1,4 @@
-import { assert, nameList } from "../base/mod.ts";
+import { assert, eventsOf, nameList } from "../base/mod.ts";
 import { type AppLock, failuresOf, membersOf, restoreSteps } from "./app/mod.ts";
 import { reportLastingMigration } from "./consequences/mod.ts";
 import { HeldResults, verifyDeploy } from "./verification/mod.ts";
@@ -6,7 +6,6 @@ import {
   type Context,
   type DeployContext,
   type DeployEvent,
-  eventsOf,
   type PreviewedRelease,
   RolloutError,
   type Step,
@@ -40,7 +39,7 @@ type Failures = ReadonlyMap<string, string>;
  */
 export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncGenerator<DeployEvent, void, void> {
   assert(!plan.options.dryRun, "the plan of a dry run is not executed");
-  return eventsOf(async (emit) => {
+  return eventsOf<DeployEvent>(async (emit) => {
     const results = new HeldResults(emit, plan);
     const context = { ...caller, emit: results.emit };
     const { steps, app, lock } = plan;

@@ -9,6 +9,7 @@
  *     pull/       resolves a reference to a digest, and turns a digest into an unpacked root
  *     cron/       tells whether an image needs root for its cron jobs
  *     container/  runs an unpacked image under a worker
+ *     build/      has buildah build a Dockerfile, in a sandbox
  *
  * A part imports only the parts above it in this list.
  *

@@ -7,6 +7,6 @@ export interface FoundImage {
   readonly pinned: PinnedImage;
   readonly defaults: ImageDefaults;
   readonly runtime?: ImageRuntime | undefined;
-  /** The real path of a local image's folder or archive. */
+  /** The real path of a local image's folder or archive, or of a Dockerfile. */
   readonly path?: string;
 }

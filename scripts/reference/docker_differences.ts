@@ -57,8 +57,8 @@ export const DOCKER_DIFFERENCES: readonly DockerDifference[] = [
   {
     subject: "names of other services",
     docker: "in DNS",
-    cell: "in DNS only in a [shared network](../services/shared-network.md)",
-    reason: "Elsewhere a service reaches only those in `uses`, through `/etc/hosts`",
+    cell: "in DNS, but only those of `uses` or of a [shared network](../services/shared-network.md)",
+    reason: "A service reaches no other",
     probes: [],
   },
   {

@@ -24,6 +24,8 @@ const FOR_CELL = [
   "git",
   "iproute2",
   "xz-utils",
+  "buildah",
+  "crun",
 ];
 const FOR_STORIES = [
   ["busybox-static", "curl", "e2fsprogs", "iptables", "nftables", "openssh-server", "openssl", "procps", "python3"],

@@ -5,9 +5,11 @@ import { isPresent, PYTHON_VENV } from "../../lib/base/testing/missing_tools.ts"
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "aardvark-dns": ["/usr/lib/podman/aardvark-dns"],
   "bubblewrap": ["bwrap"],
+  "buildah": ["buildah"],
   "busybox-static": ["busybox"],
   "chromium": ["chromium"],
   "clang-format-14": ["clang-format-14"],
+  "crun": ["crun"],
   "curl": ["curl"],
   "default-jdk-headless": ["java", "javac"],
   "docker-registry": ["docker-registry"],

@@ -134,7 +134,8 @@ export class AgentParts {
     return new NodeImages({
       command: this.options.imageCommand,
       peers: () => peerSources(this.cluster),
-      loginOf: (service) => this.kept.registryLoginOf(service),
+      secretOf: (service, name) => this.kept.secretOf(service, name),
+      limiter: () => this.services.supervisor.sandboxes?.limiter,
       makeRoom: (isShort) => this.services.makeRoom(undefined, isShort),
       log: this.options.log,
     });

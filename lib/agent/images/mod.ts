@@ -11,6 +11,8 @@
  *   it does for `before_release`, so the pull does not count against `start_timeout`.
  * - The fleet, on a node that may have to take over (`orchestration/images`).
  *
+ * **A Dockerfile is built here** if the deploy asks for that (`node_builds.ts`). Other nodes fetch the result like any image.
+ *
  * **Turned down.** Layers inside the package: an image exceeds its limits, and each platform has other layers. A pull
  * by the worker: its sandbox would need the login and write access to all images.
  */

@@ -16,7 +16,8 @@ test("all layers stay while a kept package is unreadable, but not for one that o
   const images = new NodeImages({
     command: undefined,
     peers: () => [],
-    loginOf: () => Promise.resolve(undefined),
+    limiter: () => undefined,
+    secretOf: () => Promise.resolve(undefined),
     makeRoom: () => Promise.resolve(),
     log: (line) => lines.push(line),
   });

@@ -4,21 +4,18 @@ import { amended, backoffMs, CellError, MINUTE, nameList, orElse, SECOND, toCell
 import { home } from "../../host/home/mod.ts";
 import { type Platform, summaryOf } from "../../image/format/mod.ts";
 import type { PullOptions } from "../../image/pull/mod.ts";
-import { type BlobSource, fetchBlob, pruneImages, unpackedImage } from "../../image/store/mod.ts";
+import { type BlobSource, buildsFolder, fetchBlob, pruneImages, unpackedImage } from "../../image/store/mod.ts";
 import { digestsOf, imagesOf, REGISTRY_LOGIN_SECRET, type ReleaseImage } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ImageBlob, ImageProgress, ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
+import type { NodeBuilds, NodeBuildsOptions } from "./node_builds.ts";
 import { credentialsFor, registryOf } from "./registry_login.ts";
 
 /** The dependencies of `NodeImages`. */
-export interface NodeImagesOptions {
+export interface NodeImagesOptions extends NodeBuildsOptions {
   /** See `AgentOptions.imageCommand`. */
   readonly command: readonly string[] | undefined;
   peers(): readonly BlobSource[];
-  loginOf(service: string): Promise<string | undefined>;
-  /** See `LocalServices.makeRoom`. */
-  makeRoom(isShort: boolean): Promise<void>;
-  log(line: string): void;
 }
 
 /** The pause after `failures` failed pulls in a row. */
@@ -31,6 +28,7 @@ export class NodeImages {
   readonly #transfers = new Map<string, Promise<void>>();
   readonly #progress = new Map<string, ImageProgress>();
   readonly #closed = new AbortController();
+  #builds: Promise<NodeBuilds> | undefined;
 
   constructor(private readonly options: NodeImagesOptions) {}
 
@@ -41,6 +39,13 @@ export class NodeImages {
   /** Ends all pulls. The next agent resumes them. */
   close(): void {
     this.#closed.abort(new CellError("UNAVAILABLE", "pulling an image: the nucleus is going down"));
+  }
+
+  /** The builds of this node. Their code is loaded by the first call. */
+  builds(): Promise<NodeBuilds> {
+    return this.#builds ??= import("./node_builds.ts").then(({ NodeBuilds }) =>
+      new NodeBuilds(this.options, this.#closed.signal)
+    );
   }
 
   /** Returns the first image of a package that is not ready to run here. */
@@ -113,6 +118,7 @@ export class NodeImages {
     }
     const removed = await pruneImages(digests, { isUrgent, unpacked: digestsOf(ready).digests, keepsAllBlobs });
     for (const digest of removed) this.options.log(`removed the unpacked image ${digest}`);
+    if (existsSync(buildsFolder())) await (await this.builds()).prune(isUrgent);
     return true;
   }
 
@@ -156,7 +162,7 @@ export class NodeImages {
   }
 
   async #credentialsOf({ service, reference, login }: ImageRequest): Promise<string | undefined> {
-    return credentialsFor(reference, login ?? await this.options.loginOf(service));
+    return credentialsFor(reference, login ?? await this.options.secretOf(service, REGISTRY_LOGIN_SECRET));
   }
 
   /** Runs `work`. If the disk is too full for it, prunes at once and runs it again. */

@@ -9,10 +9,16 @@ import { REGISTRY_LOGIN_SECRET } from "../../package/mod.ts";
 export function credentialsFor(reference: string, login: string | undefined): string | undefined {
   const registry = registryOf(reference);
   if (login === undefined || registry === undefined) return undefined;
-  const [, credentials, host] = /^([^:]+:.+)@(localhost|[^@/]*[.:][^@/]*)$/s.exec(login.trim()) ?? [];
-  const named = host && tolerating(CellError, () => registryOf(`${host}/any/image`));
-  if (named) return named === registry ? credentials : undefined;
-  throw new CellError("INVALID_ARGUMENT", `the secret ${REGISTRY_LOGIN_SECRET}: expected USER:PASSWORD@${registry}`);
+  const parsed = parseLogin(login, registry);
+  return parsed.registry === registry ? parsed.credentials : undefined;
+}
+
+/** Splits a login. Throws like `credentialsFor`, with `example` as the registry. */
+export function parseLogin(login: string, example = "REGISTRY"): { credentials: string; registry: string } {
+  const [, credentials = "", host] = /^([^:]+:.+)@(localhost|[^@/]*[.:][^@/]*)$/s.exec(login.trim()) ?? [];
+  const registry = host && tolerating(CellError, () => registryOf(`${host}/any/image`));
+  if (registry) return { credentials, registry };
+  throw new CellError("INVALID_ARGUMENT", `the secret ${REGISTRY_LOGIN_SECRET}: expected USER:PASSWORD@${example}`);
 }
 
 /** Returns the registry of a reference; undefined for a local image. */

@@ -35,7 +35,7 @@ import { SpeciesMonitor } from "./species/species_monitor.ts";
 import { SpeciesService } from "./species/species_service.ts";
 import { StandInSockets } from "./species/stand_in_sockets.ts";
 import { readBlob } from "../../image/store/mod.ts";
-import { REGISTRY_LOGIN_SECRET, roleOf } from "../../package/mod.ts";
+import { roleOf } from "../../package/mod.ts";
 import type { NodeImages } from "../images/mod.ts";
 import { ImagesService } from "./images/images_service.ts";
 import { KeptImages } from "./images/kept_images.ts";
@@ -307,13 +307,13 @@ export class FleetWiring {
     return this.fleet.desiredState(service)?.code.releases.map((one) => one.package) ?? [];
   }
 
-  /** Returns the registry's login among a service's newest secrets, or those that wait for its first deploy. */
-  async registryLoginOf(service: string): Promise<string | undefined> {
+  /** Returns one of a service's newest secrets, or of those that wait for its first deploy. */
+  async secretOf(service: string, name: string): Promise<string | undefined> {
     const kept = await this.fleet.isKept(service) ? this.fleet.current(service) : undefined;
     const settings = kept?.settings ?? this.options.local.store.service(service)?.releases.at(-1)?.marks.sealed ??
       await this.sealed.waiting(service);
     return settings &&
-      await this.artifacts.manager.settings.secretOf({ service, package: "", settings }, REGISTRY_LOGIN_SECRET);
+      await this.artifacts.manager.settings.secretOf({ service, package: "", settings }, name);
   }
 
   /** Starts the fleet. Call it once the cluster has determined whether its network is on. */

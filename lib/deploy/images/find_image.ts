@@ -22,6 +22,7 @@ export async function findImage(agent: AgentClient, request: ImageRequest, folde
   return foundImage(summary!);
 }
 
-function foundImage({ digest, platforms, runtime, ...defaults }: ImageSummary): FoundImage {
+/** The image of a summary. */
+export function foundImage({ digest, platforms, runtime, ...defaults }: ImageSummary): FoundImage {
   return { pinned: { digest, platforms }, defaults, runtime };
 }

@@ -1,5 +1,12 @@
 import { CellError } from "../../base/mod.ts";
-import { OCI_TYPES, parseImageReference, platformOf, summaryOf } from "../../image/format/mod.ts";
+import {
+  type Descriptor,
+  OCI_TYPES,
+  parseImageReference,
+  type Platform,
+  platformOf,
+  summaryOf,
+} from "../../image/format/mod.ts";
 import { storedImage, storeDocument } from "../../image/store/mod.ts";
 import type { TargetPackage } from "../../project/build/mod.ts";
 import { imagesOfPackage, type PackageManifest, packageManifest, type PinnedImage } from "../../package/mod.ts";
@@ -15,6 +22,15 @@ export async function joinImages(
   const names = Object.keys(packageManifest(packages[0]!.built.sha256).sidecarImages ?? {});
   const ofSidecars = await Array.fromAsync(names, async (name) => [name, await joinImage(packages, name)] as const);
   return { image, ...names.length > 0 && { sidecarImages: Object.fromEntries(ofSidecars) } };
+}
+
+/** Stores an index of images for several platforms. */
+export function storeIndex(images: readonly { platform: Platform; manifest: Descriptor }[]): Promise<Descriptor> {
+  const manifests = images.map(({ platform, manifest }) => {
+    const [os, architecture] = platform.split("/");
+    return { mediaType: OCI_TYPES.manifest, ...manifest, platform: { os, architecture } };
+  });
+  return storeDocument(Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: OCI_TYPES.index, manifests })));
 }
 
 async function joinImage(packages: readonly TargetPackage[], sidecar: string | undefined): Promise<PinnedImage> {
@@ -37,10 +53,8 @@ async function joinImage(packages: readonly TargetPackage[], sidecar: string | u
   const manifests = packages.map(({ target }, index) => {
     const wanted = platformOf(target.platform.split("-")[1]);
     const { manifest } = storedImage(images[index]!.digest)!.platforms.find(({ platform }) => platform === wanted)!;
-    const [os, architecture] = wanted.split("/");
-    return { mediaType: OCI_TYPES.manifest, ...manifest, platform: { os, architecture } };
+    return { platform: wanted, manifest };
   });
-  const index = { schemaVersion: 2, mediaType: OCI_TYPES.index, manifests };
-  const { digest } = await storeDocument(Buffer.from(JSON.stringify(index)));
+  const { digest } = await storeIndex(manifests);
   return { digest, platforms: summaryOf(storedImage(digest)!).platforms };
 }

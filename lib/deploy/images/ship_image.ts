@@ -1,5 +1,5 @@
 import { amended, type CellError, formatSize, machineConditions, mapConcurrent, toCellError } from "../../base/mod.ts";
-import { parseImageReference } from "../../image/format/mod.ts";
+import { namesDockerfile, parseImageReference } from "../../image/format/mod.ts";
 import { conditionsOfPackage, imagesOfPackage, packageManifest, sharedPlatforms } from "../../package/mod.ts";
 import type { ImageProgress, Member } from "../../service/agent_api/mod.ts";
 import { type AgentClient, askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
@@ -22,7 +22,9 @@ export async function shipImage(context: Context, release: PreviewedRelease): Pr
   const { service, sha256 } = release.built;
   const images = imagesOfPackage(packageManifest(sha256));
   const ofRegistries = images.filter(({ reference }) => parseImageReference(reference).kind === "registry");
-  for (const image of images) if (!ofRegistries.includes(image)) await uploadImage(context, service, image.digest);
+  // The image of a Dockerfile has been in the cluster since its build.
+  const local = images.filter((image) => !ofRegistries.includes(image) && !namesDockerfile(image.reference));
+  for (const { digest } of local) await uploadImage(context, service, digest);
   const { target } = release;
   // A pinned service's deploy talks to one of its nodes.
   const isHereAlone = target.kind === "node" || target.pinned?.nodes.length === 1;

@@ -1,6 +1,5 @@
 /** The values that all parts of a deploy share: options, events, and the context that carries them. */
 export type { Context, DeployContext, Reporter } from "./context.ts";
-export { eventsOf } from "./event_stream.ts";
 export type { DeployEvent } from "./events.ts";
 export type { DeployOptions, ReleaseOptions, SettleOptions } from "./options.ts";
 export { type AbsentNode, type Outcome, RolloutError } from "./outcomes.ts";

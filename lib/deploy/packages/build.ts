@@ -1,6 +1,7 @@
 import { CellError, mapConcurrent, shortName, tolerating, UsageError } from "../../base/mod.ts";
 import { passedOver } from "../../host/file_trust/mod.ts";
 import { appVariables, stageVariables } from "../../host/home/mod.ts";
+import { namesDockerfile } from "../../image/format/mod.ts";
 import { type Build, buildOnce, buildVariables, installForTypes, readBuild } from "../../project/build/mod.ts";
 import { verifyPins } from "../../project/macros/mod.ts";
 import {
@@ -12,11 +13,13 @@ import {
   packRole,
   programSettings,
   REGISTRY_LOGIN_SECRET,
+  type ServiceIdentity,
   serviceIdentity,
   serviceSource,
   sourceFolder,
   withDefaultSandbox,
 } from "../../package/mod.ts";
+import type { BuiltImage } from "../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import { replacedVariableWarnings } from "../consequences/mod.ts";
@@ -33,6 +36,7 @@ import { deployedImports } from "./deployed_package.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { chooseImage } from "./kept_image.ts";
+import { nodeMachines } from "./node_machines.ts";
 import { assertInterpreters, buildForPlatforms, type PlatformBuild } from "./platform_builds.ts";
 import { sizeOf } from "./request.ts";
 import { buildKey, withSharedVariables } from "./shared_builds.ts";
@@ -47,6 +51,8 @@ interface Packing {
   readonly options: DeployOptions;
   readonly target: Target;
   readonly guards: InheritedGuards;
+  /** See `ImageBuildOptions.earlier`. */
+  readonly imageBuilds?: Map<string, Promise<BuiltImage>>;
 }
 
 /**
@@ -103,10 +109,11 @@ export async function buildReleases(
   const planned = releases.map((release, index) => platformBuildOf(context, release, builds[index], builds, packing));
   const wanted = planned.filter((one) => one !== undefined);
   const joined = wanted.length === 0 ? [] : await buildForPlatforms(context, wanted);
+  const sharing = { ...packing, imageBuilds: new Map() };
   return await mapConcurrent([...releases.entries()], PACKS_AT_ONCE, async ([index, release]) => {
     const { source, name } = release;
     const built = joined[wanted.findIndex((one) => one === planned[index])] ??
-      (typeof source === "string" ? await pack(context, source, release, packing) : await rolePackage(source, name));
+      (typeof source === "string" ? await pack(context, source, release, sharing) : await rolePackage(source, name));
     reportWarnings(context, release, built, options);
     const build = builds[index];
     if (build !== undefined) {
@@ -176,16 +183,32 @@ async function makeRoom(): Promise<void> {
   await agent.makeRoom();
 }
 
+async function buildDockerfile(
+  context: DeployContext,
+  source: ServiceIdentity,
+  isInApp: boolean | undefined,
+  { options, target, imageBuilds: earlier }: Packing,
+): Promise<FoundImage> {
+  const { where } = sizeOf(options, source.config.cluster, isInApp);
+  const machines = await nodeMachines(context.agent, { service: source.name, target, where }, {});
+  const nodes = machines.filter((one) => one.source === "node");
+  const { buildImage } = await import("../images/mod.ts");
+  return await buildImage(context, source, { nodes, pulls: options.pull === true, ...earlier && { earlier } });
+}
+
 async function pack(
   context: DeployContext,
   path: string,
   { name, stage, app, isInApp }: Release,
-  { options, guards }: Packing,
+  packing: Packing,
   platform: string = ownPlatform(),
   image?: FoundImage,
 ): Promise<BuiltPackage> {
+  const { options, guards } = packing;
   const source = serviceSource(path, name, stage);
   assertNoLogin(source.config.env);
+  const own = programSettings(source.config).image?.reference;
+  if (own !== undefined && namesDockerfile(own)) image = await buildDockerfile(context, source, isInApp, packing);
   const files = source.kind === "typescript" ? [source.file] : [];
   report(context, "macro-expansion", undefined, await verifyPins(files));
   using progress = new TaskProgress(context);
@@ -202,7 +225,7 @@ async function pack(
     isForDeploy: true,
     deployedImportsOf: (service) => deployedImports(context.agent, service),
     findImage: async (reference, { name: service }) =>
-      (reference === programSettings(source.config).image?.reference ? image : undefined) ??
+      (reference === own ? image : undefined) ??
         await chooseImage(context, { service, reference }, sourceFolder(source), options),
     stage,
     app,

@@ -79,7 +79,13 @@ export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export * from "./running_sandbox_records.ts";
 export { discardTree, removeTree } from "./remove_tree.ts";
-export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
+export {
+  CONNECT_OUTBOUND,
+  connectOutbound,
+  hasOutboundEnded,
+  outboundHelper,
+  outboundProblem,
+} from "./outbound_network.ts";
 export { systemFiles } from "./system_files.ts";
 export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
 export { followPath, homePlaces, homeProblem, isWithin, resolvedPath } from "./allowed_path_checks.ts";

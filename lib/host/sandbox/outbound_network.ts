@@ -72,6 +72,9 @@ export function connectOutbound(): boolean {
   return isReadableWithin(READY_FD, READY_MS_MAX) && readSync(READY_FD, Buffer.alloc(1)) === 1;
 }
 
+/** The same as a line of a shell's script, which fails if slirp4netns does. */
+export const CONNECT_OUTBOUND: string = `printf '\\nstart\\n' >&${ORDERS_FD}; [ -n "$(head -c 1 <&${READY_FD})" ]`;
+
 /** Whether slirp4netns has ended since `connectOutbound`. */
 export function hasOutboundEnded(): boolean {
   return isHungUp(ORDERS_FD);

@@ -14,15 +14,15 @@ import {
 
 const OUTBOUND_CHECK_MS = 5 * SECOND;
 /** The IPv6 addresses that slirp4netns expects. They are private, so programs prefer IPv4 where a host has both. */
-const IPV6 = { container: "fd00::100", gateway: "fd00::2", nameServer: "fd00::3" };
+export const IPV6 = { container: "fd00::100", gateway: "fd00::2", nameServer: "fd00::3" };
 /** The internet, private networks and NAT64. A default route would let a socket that is bound to eth0 reach the machine's ::1. */
-const IPV6_NETWORKS = ["2000::/3", "fc00::/7", "64:ff9b::/47"];
+export const IPV6_NETWORKS: readonly string[] = ["2000::/3", "fc00::/7", "64:ff9b::/47"];
 /** A DNS query for the name servers of the root. Any reply will do. */
 const TRIAL_QUERY = Uint8Array.of(0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1);
 /** The wait for the reply over IPv4, and the further wait for that over IPv6. */
 const TRIAL_MS_MAX = { ipv4: 500 * MS, ipv6: 1 * SECOND };
 
-/** The name server of a container in a shared network. Settings for nginx name this address of Docker's. */
+/** The name server of a container that reaches other services. Settings for nginx name this address of Docker's. */
 export const NAME_SERVER = "127.0.0.11";
 /** The port of name servers. */
 export const DNS_PORT = 53;
@@ -134,7 +134,7 @@ export function networkFiles(subnet: string, names: NetworkNames): Record<string
   ];
   const inherited = textIfReadable("/etc/resolv.conf")?.match(/^(?:search|options)\s.*/gm) ?? [];
   // With ndots:0, a machine named like a peer in one of the search domains does not answer in its place.
-  const resolver = names.peers === undefined
+  const resolver = names.peers === undefined && names.uses.length === 0
     ? [`nameserver ${outboundNameServer(subnet)}`, ...inherited]
     : [`nameserver ${NAME_SERVER}`, ...inherited, "options ndots:0"];
   const lines = (texts: readonly string[]): string => `${texts.join("\n")}\n`;

@@ -30,7 +30,7 @@
  */
 export { adoptPlace } from "./adopt_place.ts";
 export { Container } from "./container.ts";
-export { NAME_SERVER, type NameSources } from "./container_network.ts";
+export { DNS_PORT, IPV6, IPV6_NETWORKS, NAME_SERVER, type NameSources } from "./container_network.ts";
 export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./container_order.ts";
 export { findRunningContainer } from "./running_container.ts";
 export { imageProblem, isBubblewrapConfined } from "./machine_support.ts";

@@ -18,5 +18,12 @@ export {
   type PlatformImage,
   surveyImage,
 } from "./survey_image.ts";
-export { DOCKER_HUB, type LocalReference, parseImageReference, type RegistryReference } from "./reference.ts";
+export {
+  DOCKER_HUB,
+  type DockerfileReference,
+  type LocalReference,
+  namesDockerfile,
+  parseImageReference,
+  type RegistryReference,
+} from "./reference.ts";
 export { type ImageRuntime, type ImageSummary, summaryOf } from "./image_summary.ts";

@@ -29,15 +29,28 @@ export interface LocalReference {
   readonly tag?: string;
 }
 
+/** An image that a deploy builds from a Dockerfile. */
+export interface DockerfileReference {
+  readonly kind: "dockerfile";
+  readonly path: string;
+  /** The stage to build. @default the last */
+  readonly tag?: string;
+}
+
 /** The parsed name of an image. */
-export type ImageReference = RegistryReference | LocalReference;
+export type ImageReference = RegistryReference | LocalReference | DockerfileReference;
+
+/** Whether a reference, which may be malformed, names a Dockerfile. */
+export function namesDockerfile(text: string): boolean {
+  return text.startsWith("dockerfile:");
+}
 
 /**
  * Parses `[HOST/]NAME[:TAG][@DIGEST]` as Docker does, and `oci:PATH[:TAG]` and `docker-archive:PATH[:TAG]` as skopeo does.
- * Throws INVALID_ARGUMENT.
+ * `dockerfile:PATH[:STAGE]` is Cell's own. Throws INVALID_ARGUMENT.
  */
 export function parseImageReference(text: string): ImageReference {
-  const kind = (["oci", "docker-archive"] as const).find((prefix) => text.startsWith(`${prefix}:`));
+  const kind = (["oci", "docker-archive", "dockerfile"] as const).find((prefix) => text.startsWith(`${prefix}:`));
   if (kind === undefined) return parseRegistryReference(text.replace(/^docker:\/\//, ""));
   const [path = "", ...tag] = text.slice(kind.length + 1).split(":");
   if (path === "" || path.includes("\0")) throw malformed(text, `a path after "${kind}:"`);
@@ -56,7 +69,7 @@ function parseRegistryReference(text: string): RegistryReference {
   if (!isHost || name.length > NAME_LENGTH_MAX || !components.every((one) => PATH_COMPONENT.test(one))) {
     throw malformed(
       text,
-      "a name in lower case such as ghcr.io/owner/app:1.2, oci:./folder or docker-archive:./app.tar",
+      "a name in lower case such as ghcr.io/owner/app:1.2, dockerfile:Dockerfile, oci:./folder or docker-archive:./app.tar",
     );
   }
   if (tag !== undefined && !TAG.test(tag)) throw malformed(text, 'a tag of letters, digits, "_", "." and "-"');

@@ -11,4 +11,4 @@
  */
 export { compressionOf } from "./decompress.ts";
 export { RootWriter } from "./root_writer.ts";
-export { tarParser } from "./read_tar.ts";
+export { BLOCK_BYTES, padded, tarParser } from "./read_tar.ts";

@@ -1,4 +1,4 @@
-import { toCellError } from "../../base/mod.ts";
+import { assert, toCellError } from "../../base/mod.ts";
 import { type Image, parseImageReference, type PlatformImage, PLATFORMS } from "../format/mod.ts";
 import { openLocalImage, openRegistry } from "../sources/mod.ts";
 import { assertRoom, type BlobSource, fetchBlob, hasBlob, holdStore } from "../store/mod.ts";
@@ -24,6 +24,7 @@ export interface ResolveOptions {
 export async function resolveImage(text: string, options: ResolveOptions): Promise<Image> {
   const { folder, credentials, peers = [], signal } = options;
   const reference = parseImageReference(text);
+  assert(reference.kind !== "dockerfile", "a Dockerfile is built, not resolved");
   try {
     using _store = await holdStore(signal);
     const origin = reference.kind === "registry"

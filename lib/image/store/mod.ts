@@ -5,6 +5,7 @@
  *     roots/HEX/     all layers of the manifest HEX, applied to one folder. It never changes
  *     partial/       blobs that are arriving, roots that are being unpacked, and their locks
  *     trash/         pruned files that are being deleted
+ *     builds/        the caches of builds, which `build/` keeps
  *
  * **A blob or a root is complete or absent.** It is written in `partial/` under a lock, synced, and then renamed. So
  * processes may share the store, and may be killed at any time. An interrupted blob continues where it ended.
@@ -16,10 +17,10 @@
  * New blobs stay for a while, because a deploy stores them before a release names them.
  */
 export { type BlobSource, fetchBlob, receivedBytes, storeDocument } from "./fetch_blob.ts";
-export { hasBlob, readBlob, readRange, renewBlob } from "./blobs.ts";
+export { hasBlob, readBlob, readDocument, readRange, renewBlob } from "./blobs.ts";
 export { createRoot } from "./create_root.ts";
 export { holdStore } from "./locks.ts";
-export { blobPath } from "./paths.ts";
+export { blobPath, buildsFolder } from "./paths.ts";
 export { pruneImages } from "./prune_images.ts";
 export { resolveInRoot } from "./resolve_in_root.ts";
 export { assertRoom } from "./room.ts";

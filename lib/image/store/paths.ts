@@ -27,3 +27,8 @@ export function pathIn(folder: (typeof FOLDERS)[number], digest: string): string
 export function blobPath(digest: string): string {
   return pathIn("blobs", digest);
 }
+
+/** The folder with the caches of builds. It need not exist. */
+export function buildsFolder(): string {
+  return join(storeFolder(), "builds");
+}

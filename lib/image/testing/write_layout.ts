@@ -31,7 +31,9 @@ export function addImage(folder: string, image: TestImage): Descriptor & { platf
   const [os, architecture, variant] = (image.platform ?? platformOf()).split("/");
   const tars = image.layers.map(tarOf);
   const rootfs = { type: "layers", diff_ids: tars.map(digestOf) };
-  const config = addBlob(folder, OCI_TYPES.config, { os, architecture, config: image.config, rootfs });
+  // buildah builds on no image whose history lacks a layer.
+  const history = tars.map(() => ({ created: new Date(0) }));
+  const config = addBlob(folder, OCI_TYPES.config, { os, architecture, config: image.config, rootfs, history });
   const layers = tars.map((tar) => addBlob(folder, `${OCI_TYPES.layer}+gzip`, gzipSync(tar, { level: 1 })));
   const manifest = { schemaVersion: 2, mediaType: OCI_TYPES.manifest, config, layers };
   return { ...addBlob(folder, OCI_TYPES.manifest, manifest), platform: { os, architecture, variant } };

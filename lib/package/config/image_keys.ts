@@ -12,6 +12,7 @@ import {
   type ValueType,
   wholeNumber,
 } from "../../host/toml/mod.ts";
+import { namesDockerfile } from "../../image/format/mod.ts";
 import { EXPOSED_PORTS_MAX, type SidecarImage } from "../../service/proxy_protocol/mod.ts";
 import { readEntries, SERVICE_NAME } from "./cell_value_types.ts";
 import { COMMAND } from "./program_value_types.ts";
@@ -88,6 +89,13 @@ const EXPOSED_PORTS: ValueType<number[]> = refined(
 
 const IMAGE = text('an image in quotes such as "nginx:1.27"');
 
+const BUILD_ARGUMENTS: ValueType<string[]> = listOf(
+  refined(
+    text('a list of arguments such as ["VERSION=2", "TOKEN"]'),
+    (one) => /^[^=\s\0]+(?:=[^\0]*)?$/.exec(one)?.[0],
+  ),
+);
+
 /** The keys of a sidecar with an image. They mean what they mean below `[cell]`. */
 const SIDECAR_KEYS: Record<keyof SidecarImage, ValueType<unknown>> = {
   image: IMAGE,
@@ -113,6 +121,9 @@ function parseSidecarImage(table: TomlTable): SidecarImage {
     if (Object.hasOwn(SIDECAR_KEYS, key)) return [key, parseValue(SIDECAR_KEYS[key as keyof SidecarImage], value)];
     throw new RangeError(`a sidecar has no key ${key}. Expected ${Object.keys(SIDECAR_KEYS).join(", ")}`);
   });
+  if (namesDockerfile(String(table["image"]))) {
+    throw new RangeError("a sidecar's image cannot be a Dockerfile. Give it a command of the service's own image");
+  }
   if ("image" in table) return Object.fromEntries(fields);
   throw new RangeError('expected a command such as ["bin/jobs"], or an image such as { image = "nginx:1.27" }');
 }
@@ -125,8 +136,16 @@ const PORT_NOTES = {
 
 /** The keys of `cell.toml` that only a service with an image has. */
 export const IMAGE_KEYS = {
-  reference: cellKey("cell.image", "0.3.0", IMAGE, {
-    doc: "The [container image](../services/images.md): a name in a registry, `oci:FOLDER` or `docker-archive:FILE`.",
+  reference: cellKey("cell.image", (image) => namesDockerfile(image) ? "0.5.0" : "0.3.0", IMAGE, {
+    doc: "The [container image](../services/images.md): a name in a registry, `dockerfile:FILE`, `oci:FOLDER` or " +
+      "`docker-archive:FILE`.",
+  }),
+  buildContext: cellKey("cell.build_context", "0.5.0", text('a folder in quotes such as "."'), {
+    unset: "the Dockerfile's folder",
+    doc: "The folder whose files the [Dockerfile](../services/dockerfiles.md) can copy.",
+  }),
+  buildArgs: cellKey("cell.build_args", "0.5.0", BUILD_ARGUMENTS, {
+    doc: "The Dockerfile's arguments. A name without a value takes it from the shell that deploys.",
   }),
   entrypoint: cellKey("cell.entrypoint", "0.3.0", ENTRYPOINT, {
     unset: "the image's",

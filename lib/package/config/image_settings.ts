@@ -1,4 +1,5 @@
 import { type KeyReader, valuesOrDefaults, type WrittenSettings } from "../../host/toml/mod.ts";
+import { namesDockerfile } from "../../image/format/mod.ts";
 import type { ImageSettings } from "../../service/proxy_protocol/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import { DOCKER_SOCKET, IMAGE_KEYS, NO_DOCKER_SOCKET } from "./image_keys.ts";
@@ -37,7 +38,11 @@ function strayText(path: string): string {
   return `only an image has a fixed port. Another program listens at $PORT${advice}`;
 }
 
-function assertSupported(reader: KeyReader, { volumes, mounts }: ImageSettings): void {
+function assertSupported(reader: KeyReader, { reference, volumes, mounts }: ImageSettings): void {
+  const ofBuild = ["build_context", "build_args"].find((name) => reader.table("cell")![name] !== undefined);
+  if (ofBuild !== undefined && !namesDockerfile(reference)) {
+    throw reader.refused(["cell", ofBuild], 'it needs a Dockerfile: image = "dockerfile:Dockerfile"');
+  }
   for (const [name, why] of Object.entries(CONTRADICTIONS)) {
     if (reader.table("cell")![name] !== undefined) throw reader.refused(["cell", name], why);
   }

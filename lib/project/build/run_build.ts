@@ -1,8 +1,8 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { answerWithin, CellError, orElse, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, orElse, outputLines, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
 import { describeUser } from "../../host/file_trust/mod.ts";
-import { parseImageReference } from "../../image/format/mod.ts";
+import { namesDockerfile, parseImageReference } from "../../image/format/mod.ts";
 import {
   type BuildStage,
   configFile,
@@ -94,6 +94,13 @@ export function readBuild(fileOrFolder: string, { tell }: BuildOutput, stage?: B
   const first = isList ? commands.findIndex((command) => placeholdersIn([command]).length > 0) : -1;
   const perTarget = first === -1 ? [] : commands.splice(first);
   const { command, image } = programSettings(identity.config);
+  if (perTarget.length > 0 && namesDockerfile(image?.reference ?? "")) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `[cell] build in ${folder}: it runs once before the Dockerfile, so it cannot have {${names[0]}}. ` +
+        "Move that command into the Dockerfile",
+    );
+  }
   const { python = "python3", node = "node" } = interpretersOf(command);
   const interpreters = {
     ...names.includes("python") && { python },
@@ -271,12 +278,5 @@ function start(
 }
 
 async function readLines(stream: ReadableStream<Uint8Array>, onLine: (line: string) => void): Promise<void> {
-  const decoder = new TextDecoder();
-  let rest = "";
-  for await (const bytes of stream) {
-    const lines = (rest + decoder.decode(bytes, { stream: true })).split(/[\r\n]+/);
-    rest = lines.pop()!;
-    for (const line of lines) onLine(Bun.stripANSI(line));
-  }
-  if (rest !== "") onLine(Bun.stripANSI(rest));
+  for await (const line of outputLines(stream)) onLine(Bun.stripANSI(line));
 }

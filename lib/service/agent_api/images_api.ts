@@ -39,6 +39,43 @@ export interface PackageImages {
   keepsData: boolean;
 }
 
+/** Whether a node can build a Dockerfile. */
+export interface Builder {
+  /** Why it cannot, with the remedy. */
+  problem?: string;
+  memoryBytes: number;
+}
+
+/** A Dockerfile for a node to build. */
+export interface BuildOrder {
+  service: string;
+  /** The text of the Dockerfile. */
+  dockerfile: string;
+  /** The digests of the context's pieces, which `storeBlob` has stored. */
+  context: string[];
+  /** @default the last */
+  stage?: string;
+  /** Each is NAME=VALUE. */
+  args: string[];
+  /** Whether to ask the registry for base images that the cache has. */
+  pulls: boolean;
+  /** Replaces the service's secrets. */
+  secrets?: Record<string, string>;
+}
+
+/** An image for one platform that a build has made. */
+export interface BuiltImage {
+  summary: ImageSummary;
+  /** The size of its manifest, which an index has to name. */
+  manifestBytes: number;
+}
+
+/** A line of a build's output, or its result. */
+export interface BuildNews {
+  line?: string;
+  built?: BuiltImage;
+}
+
 /** The agent's methods for images. A slow result comes as a stream, which has no deadline. */
 export interface ImagesApi {
   /** Asks the registry which image a reference names now. Yields one item. Throws INVALID_ARGUMENT for a local image. */
@@ -53,6 +90,9 @@ export interface ImagesApi {
   blobOffset(digest: string): Promise<number | null>; // @remote @idempotent
   /** Stores a blob of a local image. Throws if the content does not match the digest. */
   storeBlob(blob: ImageBlob, offset: number, bytes: AsyncIterable<Uint8Array>): Promise<void>; // @remote
+  builder(): Promise<Builder>; // @remote @idempotent
+  /** Builds an image into this node's store, after the builds before it. The build ends if its caller leaves. */
+  buildImage(order: BuildOrder): AsyncGenerator<BuildNews, void, void>; // @remote
   /**
    * Returns the nodes for the image of a release whose package has these conditions. Without `where`, the user's
    * conditions are those that the service has now.

@@ -1,9 +1,14 @@
-import { answerWithin, CellError, isMachineTerm, MS } from "../../../base/mod.ts";
+import { once } from "node:events";
+import { answerWithin, CellError, eventsOf, isMachineTerm, MS } from "../../../base/mod.ts";
 import type { Fleet } from "../../../fleet/mod.ts";
 import { platformOf } from "../../../image/format/mod.ts";
 import { hasBlob, receivedBytes, renewBlob } from "../../../image/store/mod.ts";
 import { imagesOfPackage, keepsData, packageManifest } from "../../../package/mod.ts";
+import { currentCall } from "../../../rpc/mod.ts";
 import type {
+  Builder,
+  BuildNews,
+  BuildOrder,
   ImageBlob,
   ImageNode,
   ImageProgress,
@@ -60,6 +65,20 @@ export class ImagesService implements ImagesApi {
         isRead = true;
         yield* bytes;
       },
+    });
+  }
+
+  async builder(): Promise<Builder> {
+    return (await this.images.builds()).describe();
+  }
+
+  buildImage(order: BuildOrder): Stream<BuildNews> {
+    const { signal } = currentCall()!;
+    return eventsOf<BuildNews>(async (emit) => {
+      // A caller that has left takes no more lines, and the build must still get to its end.
+      const left = signal.aborted || once(signal, "abort");
+      const onLine = async (line: string): Promise<void> => void await Promise.race([emit({ line }), left]);
+      await emit({ built: await (await this.images.builds()).build(order, onLine, signal) });
     });
   }
 

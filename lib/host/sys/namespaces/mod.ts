@@ -10,5 +10,5 @@ export {
   configureIpv6ByHand,
   rejectRoute,
 } from "./network_setup.ts";
-export { addLocalRoute, addRedirects, originalDestination } from "./redirects.ts";
+export { addLocalRoute, addRedirects, originalDestination, type Redirect } from "./redirects.ts";
 export { addVisitorRoute, hasVisitorAddress, VISITOR_ADDRESS, VISITOR_ROUTE_COMMAND } from "./visitor_address.ts";

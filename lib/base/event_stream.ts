@@ -1,6 +1,4 @@
-import { Notifier } from "../../base/mod.ts";
-import type { Reporter } from "./context.ts";
-import type { DeployEvent } from "./events.ts";
+import { Notifier } from "./notifier.ts";
 
 /**
  * Runs `work`, yields the events that it emits in their order, and then throws its error, if any. An event counts as
@@ -8,10 +6,10 @@ import type { DeployEvent } from "./events.ts";
  *
  * If the consumer stops early, the work is abandoned at the next event that it awaits, like an interrupted command.
  */
-export async function* eventsOf(
-  work: (emit: Reporter["emit"]) => Promise<void>,
-): AsyncGenerator<DeployEvent, void, void> {
-  const waiting: { event: DeployEvent; markHandled(): void }[] = [];
+export async function* eventsOf<Event>(
+  work: (emit: (event: Event) => Promise<void>) => Promise<void>,
+): AsyncGenerator<Event, void, void> {
+  const waiting: { event: Event; markHandled(): void }[] = [];
   const changed = new Notifier();
   let hasEnded = false;
   const result = work((event) =>
