@@ -344,7 +344,7 @@ test("a Procfile in an unknown language runs in the image of its Dockerfile, beh
     Dockerfile: 'FROM ruby\nEXPOSE 3000\nVOLUME /store\nENTRYPOINT ["/entry"]',
     Procfile: "web: serve -p $PORT\nworker: work\nrelease: migrate",
   });
-  expect(text.match(/image = "docker-archive:cell-image.tar"/g)).toHaveLength(2);
+  expect(text.match(/image = "dockerfile:Dockerfile"/g)).toHaveLength(2);
   expect(text.match(/port = 3000/g)).toHaveLength(1);
   expect(text).toContain('command = ["serve -p {port}"]\n');
   expect(text).toContain('before_release = ["{entrypoint} migrate"]');

@@ -206,7 +206,7 @@ test("sources stay in the image, a migration runs before the release, and data i
     Dockerfile: "FROM node\nCOPY ./ /app",
     "uploads/cat.jpg": "",
   });
-  const image = "docker-archive:cells/web/image.tar";
+  const image = "dockerfile:Dockerfile";
   expect(tables).toMatchObject({
     web: { image, volumes: ["/uploads"], before_release: ["{entrypoint}", "./migrate"] },
     worker: { image },
@@ -265,7 +265,7 @@ test("the last stage of a Dockerfile gives the port, the check and the data", ()
   const Dockerfile = `FROM a AS base\nENV PORT 8080\nVOLUME ["/data"]\nFROM b\nEXPOSE 1\nFROM base
 expose 22 \${PORT}/tcp\nHEALTHCHECK CMD curl -f \\\n http://localhost:$PORT/up || exit 1`;
   expect(imported({ Dockerfile }, DOCKERFILE).tables["."]).toMatchObject({
-    image: "docker-archive:cell-image.tar",
+    image: "dockerfile:Dockerfile",
     http: { port: 8080, health: "/up" },
     data: {},
   });

@@ -12,6 +12,7 @@ import { COMPOSE_FILES } from "./compose_files.ts";
 import { connect } from "./connections.ts";
 import { type Context, isAlone, openContext } from "./context.ts";
 import { writeDefaultLogins } from "./default_logins.ts";
+import { wordsOfBuild } from "./docker_build.ts";
 import { withImageSidecars } from "./image_sidecars.ts";
 import { withoutJobs } from "./jobs.ts";
 import { withoutLabelProxies } from "./label_proxy.ts";
@@ -158,7 +159,8 @@ function joinedListener(
 }
 
 function builderOf({ build }: Service, services: readonly Service[]): Service | undefined {
-  return build && services.find((other) => Bun.deepEquals(other.build?.options, build.options));
+  return build &&
+    services.find((other) => other.build && Bun.deepEquals(wordsOfBuild(other.build), wordsOfBuild(build)));
 }
 
 /** Completes the proposal. Outside of the settings, the name of a password stands for it. */

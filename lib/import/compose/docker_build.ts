@@ -1,19 +1,20 @@
 import { join } from "node:path";
-import { SERVICES_FOLDER } from "../proposal/mod.ts";
+import { SERVICES_FOLDER, type Setting, setting } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
-import { type Dockerfile, readDockerfile } from "./dockerfile.ts";
+import { buildSettings, type Dockerfile, type DockerfileOptions, readDockerfile } from "./dockerfile.ts";
 import type { Entry } from "./entry.ts";
 import { hasMark } from "./passwords.ts";
 import type { Context } from "./context.ts";
 
 /** The `build` of a service. */
-export interface Build {
+export interface Build extends DockerfileOptions {
   /** A URL, or a folder relative to the project. */
   readonly context: string;
-  /** The arguments of `docker build`. */
-  readonly options: string[];
+  readonly args: string[];
   readonly dockerfile: Dockerfile;
 }
+
+const URL_OF_GIT = /:\/\/|^git@/;
 
 /** Reads the `build` of a service, if it has one. */
 export function readBuild({ project, notes, otherFiles }: Context, name: string, service: Entry): Build | undefined {
@@ -21,7 +22,7 @@ export function readBuild({ project, notes, otherFiles }: Context, name: string,
   if (build.value === undefined) return undefined;
   notes.otherKeys(`${name}'s build`, build, ["context", "dockerfile", "dockerfile_inline", "args", "target"]);
   const written = build.shortOr("context").text() || ".";
-  const isRemote = /:\/\/|^git@/.test(written);
+  const isRemote = URL_OF_GIT.test(written);
   const context = isRemote ? written.replace(/\/\/[^/]*@/, "//") : pathIn(project, build.shortOr("context"), written);
   if (isRemote && context !== written) {
     notes.demand(build.at, `${name}: the login in the URL of its build is left out. Give it to git`);
@@ -37,18 +38,33 @@ export function readBuild({ project, notes, otherFiles }: Context, name: string,
 
   const args = [...build.get("args").fields()].map(([key, entry]) => {
     const value = entry.text() ?? entry.origin.variables.find(key);
-    return value === undefined ? `--build-arg=${key}` : `--build-arg=${key}=${value}`;
+    return value === undefined ? key : `${key}=${value}`;
   });
-  const options = [
-    ...named || inline ? ["-f", file] : [],
-    ...target ? [`--target=${target}`] : [],
-    ...args,
-    context.replace(/^-/, "./-"),
-  ];
-  return { context, options, dockerfile: readDockerfile(text ?? "", target) };
+  return { context, file, target, args, dockerfile: readDockerfile(text ?? "", target) };
 }
 
-/** Removes the passwords from a build's options. Docker takes a build argument without a value from the shell. */
+/** The words that tell one build from another. */
+export function wordsOfBuild({ context, file, target = "", args }: Build): string[] {
+  return [context, file, target, ...args];
+}
+
+/** The settings for a build of the service `name`. Only docker and podman fetch a context from a URL. */
+export function settingsOfBuild(name: string, build: Build): Setting[] {
+  const { context, file, target, args } = build;
+  if (!URL_OF_GIT.test(context)) return buildSettings(build);
+  const [tag, archive] = [`localhost/cell/${name}`, `${SERVICES_FOLDER}/${name}/image.tar`];
+  const options = [...target ? [`--target=${target}`] : [], ...args.map((one) => `--build-arg=${one}`)];
+  const commands = [
+    ["docker", "build", "--platform={platform}", "-t", tag, "-f", file, ...options, "--", context],
+    ["docker", "save", "-o", archive, tag],
+  ];
+  return [
+    ...setting("cell", "build", commands, "Needs docker on the machine that deploys."),
+    ...setting("cell", "image", `docker-archive:${archive}`),
+  ];
+}
+
+/** Removes the passwords from a build's arguments. One without a value comes from the shell. */
 export function hideBuildArguments(
   { notes, passwords }: Context,
   name: string,
@@ -56,22 +72,21 @@ export function hideBuildArguments(
   build: Build | undefined,
   otherWords: string,
 ): void {
-  const options = build?.options ?? [];
+  const args = build?.args ?? [];
   for (const [key, { at }] of service.get("build").get("args").fields()) {
-    const option = `--build-arg=${key}`;
-    const index = options.findIndex((one) => one.startsWith(`${option}=`));
-    const value = options[index]?.slice(option.length + 1) ?? "";
+    const index = args.findIndex((one) => one.startsWith(`${key}=`));
+    const value = args[index]?.slice(key.length + 1) ?? "";
     const hidden = passwords.hideValue(key, passwords.hideKnown(value, otherWords), at);
     if (!hasMark(passwords.hideSuspectWord(key, hidden, at))) continue;
-    options[index] = option;
+    args[index] = key;
     notes.demand(at, `${name}: the build argument ${key} is a secret. Export it in the shell that deploys`);
   }
-  for (const [index, option] of options.entries()) {
-    if (!hasMark(option)) continue;
-    options[index] = passwords.replace(option, (password) => password.name);
+  for (const [index, argument] of args.entries()) {
+    if (!hasMark(argument)) continue;
+    args[index] = passwords.replace(argument, (password) => password.name);
     notes.demand(
       service.get("build").at,
-      `${name}: its build has ${option}, whose variable is named like a password. Write the value into cell.toml`,
+      `${name}: its build has the argument ${argument}, whose variable is named like a password. Write the value into cell.toml`,
     );
   }
 }

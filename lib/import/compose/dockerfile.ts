@@ -66,14 +66,23 @@ export function readDockerfile(text: string, target?: string): Dockerfile {
   return (target ? stages.get(target) : undefined) ?? stage;
 }
 
-/** The settings that build an image into `archive`, and run it. `options` end with the context. */
-export function buildSettings(name: string, archive: string, options: readonly string[]): Setting[] {
-  const isInstalled = (program: string): boolean => Bun.which(program, { PATH: process.env["PATH"] ?? "" }) !== null;
-  const tool = ["docker", "podman"].find(isInstalled) ?? "docker";
-  const tag = `localhost/cell/${name}`;
-  const build = [[tool, "build", "--platform={platform}", "-t", tag, ...options], [tool, "save", "-o", archive, tag]];
+/** The place of a Dockerfile in its project, and the options of its build. */
+export interface DockerfileOptions {
+  readonly file: string;
+  /** @default the Dockerfile's folder */
+  readonly context?: string;
+  readonly target?: string | undefined;
+  /** Each is NAME=VALUE, or NAME. @default [] */
+  readonly args?: readonly string[];
+}
+
+/** The settings that build a Dockerfile at each deploy, and run its image. */
+export function buildSettings(
+  { file, context = posix.dirname(file), target, args = [] }: DockerfileOptions,
+): Setting[] {
   return [
-    ...setting("cell", "build", build, `Needs ${tool} on the machine that deploys. The nodes do not need it.`),
-    ...setting("cell", "image", `docker-archive:${archive}`),
+    ...setting("cell", "image", `dockerfile:${file}${target ? `:${target}` : ""}`, "Each deploy builds it."),
+    ...setting("cell", "build_context", context === posix.dirname(file) ? undefined : context),
+    ...setting("cell", "build_args", args),
   ];
 }

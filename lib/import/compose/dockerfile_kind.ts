@@ -57,7 +57,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   }
   const settings = [
     ...setting("cell", "name", project.name),
-    ...buildSettings(project.name, "cell-image.tar", marker === "Dockerfile" ? ["."] : ["-f", marker, "."]),
+    ...buildSettings({ file: marker, context: "." }),
     { table },
     ...portSettings(table, port),
     ...setting(table, "health", path),

@@ -5,7 +5,7 @@ import { isPlaceholder } from "../../package/mod.ts";
 import type { ProjectFolder, Proposal } from "../proposal/mod.ts";
 import { pathIn } from "./compose_files.ts";
 import type { Context } from "./context.ts";
-import { hideBuildArguments } from "./docker_build.ts";
+import { hideBuildArguments, wordsOfBuild } from "./docker_build.ts";
 import { hostsOf, isServerPassword, linkPasswords, variablesWith } from "./linked_passwords.ts";
 import { SHELL } from "./outside_values.ts";
 import { isUnexplained, SETTING_WORD } from "./password_signs.ts";
@@ -76,7 +76,7 @@ export function hideRepeatedPasswords(context: Context, services: readonly Servi
       ),
       ...service.commands.entries().filter(([, words]) => words.some((word) => passwords.showsPrivate(word))),
     ].map(([key]) => key);
-    if (service.build?.options.some((option) => passwords.showsPrivate(option))) shown.push("build");
+    if (service.build && wordsOfBuild(service.build).some((word) => passwords.showsPrivate(word))) shown.push("build");
     notes.plainValues(service.entry.at, service.name, shown);
   }
   linkPasswords(passwords, services);

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { SERVICES_FOLDER } from "../proposal/mod.ts";
-import type { Build } from "./docker_build.ts";
+import { type Build, wordsOfBuild } from "./docker_build.ts";
 import type { Entry } from "./entry.ts";
 import type { Server } from "./servers.ts";
 import { volumesOf } from "./short_syntax.ts";
@@ -83,7 +83,7 @@ export function wholeCommand({ commands }: Service): string[] {
 /** Whether `host` has the image, the files and the networks of `guest`, and so can run its command. */
 export function canHost(host: Service, guest: Service): boolean {
   const imageOf = ({ build, image, entry }: Service): string =>
-    `${build?.options ?? image} ${entry.get("working_dir").text()}`;
+    `${build ? wordsOfBuild(build) : image} ${entry.get("working_dir").text()}`;
   const filesOf = ({ entry }: Service): Set<string> =>
     new Set([
       ...volumesOf(entry).map(({ source, target }) => `${source}:${target}`),

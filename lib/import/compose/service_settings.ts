@@ -8,7 +8,7 @@ import { commandWithSecrets } from "./command_secrets.ts";
 import type { Connections } from "./connections.ts";
 import { type Context, isAlone } from "./context.ts";
 import { SITE_VARIABLE, UNCHOSEN_DOMAIN } from "./coolify.ts";
-import { buildSettings } from "./dockerfile.ts";
+import { settingsOfBuild } from "./docker_build.ts";
 import type { Entry } from "./entry.ts";
 import { healthSettings, startMinutes } from "./health_check.ts";
 import { networkSettings } from "./host_names.ts";
@@ -19,7 +19,7 @@ import { hasMark } from "./passwords.ts";
 import { chooseUser } from "./root_user.ts";
 import type { Secrets } from "./secrets.ts";
 import { dataSettings, NO_PORT_VARIABLES } from "./servers.ts";
-import { folderOf, IMAGE_COMMAND, NAME_KEYS, replicasOf, type Service, textsOf } from "./service.ts";
+import { IMAGE_COMMAND, NAME_KEYS, replicasOf, type Service, textsOf } from "./service.ts";
 import { guardSettings } from "./site_guards.ts";
 import type { Storage } from "./storage.ts";
 import { problemOf } from "./value_problem.ts";
@@ -169,14 +169,12 @@ function isEntrypoint(key: string): boolean {
 }
 
 function imageSettings(
-  { project, notes }: Context,
+  { notes }: Context,
   { name, image = "", entry }: Service,
   builder: Service | undefined,
   volumes: Storage["volumes"],
 ): Setting[] {
-  if (builder) {
-    return buildSettings(`${project.name}-${builder.name}`, `${folderOf(builder)}/image.tar`, builder.build!.options);
-  }
+  if (builder) return settingsOfBuild(builder.name, builder.build!);
   const problem = imageProblem(image);
   if (problem !== undefined) notes.demand(entry.get("image").at, `${name}: write its image into cell.toml: ${problem}`);
   if (problem !== undefined) return setting("cell", "image", "IMAGE");

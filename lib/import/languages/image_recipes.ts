@@ -17,7 +17,7 @@ export function imageRecipes(
   const { ports, volumes } = readDockerfile(project.text(file)!);
   const recipe: Recipe = {
     title: `The image of ${file}`,
-    image: buildSettings(project.name, "cell-image.tar", ["-f", file, "."]),
+    image: buildSettings({ file }),
     http: { port: ports.find(isHttpPort) },
     data: volumes,
     todos: when(volumes.length === 0, {
