@@ -11,6 +11,8 @@ eachInFolder((made) => folder = made);
 const NEW: PackageFacts = {
   packageManager: "dnf",
   missingPackages: "bubblewrap\nslirp4netns",
+  missingBuilders: "",
+  lacksIds: "",
   restrictedBwrap: "/usr/bin/bwrap",
   confinedBwrap: "",
   unit: "",
@@ -35,6 +37,15 @@ test("a machine whose profile denies capabilities gets a copy of bubblewrap, unl
   const confined = { ...NEW, restrictedBwrap: "", confinedBwrap: "/etc/apparmor.d/bwrap-userns-restrict" };
   const machines = [NEW, confined, { ...confined, unit: "x", missingPackages: "" }, { ...confined, unit: "x" }];
   expect(machines.map((facts) => planLateSteps(facts).length)).toEqual([0, 1, 1, 0]);
+});
+
+test("a machine with a node gets buildah and subordinate ids too, unless it stays without a sandbox", () => {
+  const lacking = { ...NEW, unit: "x", missingBuilders: "buildah\ncrun", lacksIds: "/etc/subuid" };
+  expect(planLateSteps(lacking)).toEqual([]);
+  expect(planLateSteps({ ...lacking, missingPackages: "" }).map(({ title }) => title)).toEqual([
+    "install buildah crun with dnf, to build Dockerfiles",
+    "give the user cell subordinate ids, to build Dockerfiles",
+  ]);
 });
 
 test("a failed step is a warning with its reason, and the next step runs", async () => {

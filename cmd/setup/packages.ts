@@ -12,6 +12,9 @@ import { AGENT_USER, UNIT } from "../remote/setup_layout.ts";
 
 /** The package of each program. The names are the same in all distributions. */
 const PACKAGES = { bwrap: "bubblewrap", slirp4netns: "slirp4netns", nsenter: "util-linux" };
+/** The packages for building a Dockerfile, named like their programs. buildah's brings newuidmap along. */
+const BUILD_PACKAGES = ["buildah", "crun"];
+const ID_FILES = "/etc/subuid /etc/subgid";
 /** The wait for apt's lock and lists. A cloud image updates itself at its first boot. */
 const APT_SECONDS_MAX = 120;
 /** Updates apt's lists. They have their own lock, for which apt does not wait even with DPkg::Lock::Timeout. */
@@ -33,6 +36,9 @@ export const PACKAGE_PROBES = {
   /** The packages whose program is absent, one per line. */
   missingPackages: Object.entries(PACKAGES)
     .map(([program, name]) => `command -v ${program} >/dev/null || echo ${name}`).join("\n"),
+  missingBuilders: BUILD_PACKAGES.map((name) => `command -v ${name} >/dev/null || echo ${name}`).join("\n"),
+  /** Not empty if the agent's user lacks subordinate ids. */
+  lacksIds: `for file in ${ID_FILES}; do grep -qs '^${AGENT_USER}:' $file || echo $file; done`,
   /** The path of bwrap, if AppArmor restricts user namespaces and has no profile for it. Two profiles would conflict. */
   restrictedBwrap: `grep -qx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && cd /etc/apparmor.d &&
     [ ! -e ${APPARMOR_FILE} ] && ! grep -qsE '^[^#]*/bwrap"? .*[{]$' ./* &&
@@ -75,14 +81,36 @@ export function planPackages(facts: PackageFacts): OptionalStep[] {
 }
 
 /**
- * Returns the steps that need the agent's group, and so come last. A machine with a node gets them too: its services keep
+ * Returns the steps that need the agent's user, and so come last. A machine with a node gets them too: its services keep
  * bubblewrap as their sandbox.
  */
 export function planLateSteps(facts: PackageFacts): OptionalStep[] {
-  const staysWithout = facts.missingPackages.includes(PACKAGES.bwrap) && planPackages(facts).length === 0;
-  if (!facts.confinedBwrap || staysWithout) return [];
+  const { packageManager, missingPackages, missingBuilders, lacksIds, confinedBwrap } = facts;
+  const earlier = planPackages(facts);
+  if (missingPackages.includes(PACKAGES.bwrap) && earlier.length === 0) return [];
+  const builders = packageManager && missingBuilders.replaceAll("\n", " ");
+  const install = installStep(packageManager, builders, !missingPackages || earlier.length === 0);
+  return [
+    ...confinedBwrap ? [ownBubblewrapStep()] : [],
+    ...builders ? [{ ...install, title: `${install.title}, to build Dockerfiles` }] : [],
+    ...lacksIds ? [idsStep()] : [],
+  ];
+}
+
+/** The ids follow all that others have. usermod would accept a range that overlaps. */
+function idsStep(): OptionalStep {
+  return {
+    title: `give the user ${AGENT_USER} subordinate ids, to build Dockerfiles`,
+    script: `touch ${ID_FILES}
+ids=$(awk -F: -v end=100000 '$2 + $3 > end { end = $2 + $3 } END { printf "%.0f-%.0f", end, end + 65535 }' ${ID_FILES})
+usermod --add-subuids "$ids" --add-subgids "$ids" ${AGENT_USER}`,
+    remedy: `Give it 65536 of them in ${ID_FILES.replace(" ", " and ")}`,
+  };
+}
+
+function ownBubblewrapStep(): OptionalStep {
   const { path, profileFile } = OWN_BUBBLEWRAP;
-  return [{
+  return {
     title: `copy bubblewrap to ${path}, with the AppArmor profile ${profileFile}, so that images run`,
     // Load the profile first: without it, the copy cannot create a sandbox.
     script: `original=$(command -v bwrap) || { echo "bubblewrap is not installed" >&2; exit 1; }
@@ -90,7 +118,7 @@ printf '%s\\n' ${ownBubblewrapProfile().map((line) => shellText(line, "sh")).joi
 apparmor_parser -r ${profileFile} || { rm -f ${profileFile} ${path}; exit 1; }
 ${copyBubblewrapCommand('"$original"', `"$(id -g ${AGENT_USER})"`)}`,
     remedy: "Follow the line `images` of `cell doctor`",
-  }];
+  };
 }
 
 /** Runs every step, and returns a warning for each that has failed. */

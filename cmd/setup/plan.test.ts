@@ -37,6 +37,8 @@ const FRESH: HostFacts = {
   pending: "",
   packageManager: "",
   missingPackages: "",
+  missingBuilders: "",
+  lacksIds: "",
   restrictedBwrap: "",
   confinedBwrap: "",
 };

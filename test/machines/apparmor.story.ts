@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { HOUR } from "../../lib/base/mod.ts";
 import { OWN_BUBBLEWRAP } from "../../lib/host/sandbox/mod.ts";
 import { DebianGuest, lacksGuest } from "./fixtures/debian_guest.ts";
-import { testReadme, testUpgrade } from "./fixtures/every_machine.ts";
+import { testBuild, testReadme, testUpgrade } from "./fixtures/every_machine.ts";
 import { deployPostgres } from "./fixtures/postgres.ts";
 
 const LABEL = `export const label = (): Promise<string> => Bun.file("/proc/self/attr/current").text();
@@ -25,6 +25,7 @@ describe.skipIf(lacksGuest())("under AppArmor", () => {
   });
 
   testReadme(() => vps);
+  testBuild(() => vps);
 
   test("cell exec opens psql in an image", async () => {
     expect(await deployPostgres(vps, "SELECT 6 * 7")).toBe("42");

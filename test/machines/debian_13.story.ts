@@ -2,10 +2,11 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { HOUR, MIB } from "../../lib/base/mod.ts";
 import type { Lending } from "../../lib/service/agent_api/mod.ts";
+import { BINARY } from "../harness/mod.ts";
 import { LenderMachine } from "../open/lender_machine.ts";
 import { PRYING_SOURCE } from "../open/prying_service.ts";
 import { DebianGuest, lacksGuest } from "./fixtures/debian_guest.ts";
-import { testReadme, testUpgrade } from "./fixtures/every_machine.ts";
+import { testBuild, testReadme, testUpgrade, writeDockerfile } from "./fixtures/every_machine.ts";
 
 const IN_ROOTS_HOME = "export CELL_HOME=/root/home";
 const GROUPS = "/sys/fs/cgroup/system.slice/of-root.service";
@@ -31,6 +32,15 @@ describe.skipIf(lacksGuest())("on Debian 13", () => {
     expect(await vps.shell("dpkg-query -Wf '${db:Status-Status} ' bubblewrap slirp4netns")).toBe(
       "installed installed ",
     );
+  });
+
+  testBuild(() => vps);
+
+  test("the kernel ends a build that takes all memory, and no service", async () => {
+    writeDockerfile(vps, "tail /dev/zero");
+    const { stderr } = await vps.run([BINARY, "deploy", "./built", ...vps.remote]);
+    expect(stderr).toMatch(/it needs more than the .* of memory/);
+    expect(await vps.shell("dmesg | grep -o 'oom_memcg=[^,]*' | sort -u")).toMatch(/^oom_memcg=\S*cell\.build@0\S*\n$/);
   });
 
   test("an agent of root starts and enters a service and a container", async () => {
