@@ -174,8 +174,8 @@ const CASES: [string, Files, string[]][] = [
     "web/build.gradle.kts": 'id("org.springframework.boot")',
     "web/src/main/kotlin/Web.kt": "@SpringBootApplication\nfun main() {}",
   }, [":web:bootJar", "none of admin"]],
-  ["a Dockerfile that runs Maven", { ...SPRING, Dockerfile: "FROM maven\nRUN mvn package" }, ["docker-archive:"]],
-  ["a Dockerfile that needs a jar", { ...SPRING, Dockerfile: "FROM java\nCOPY target/a.jar /" }, ["!docker-archive:"]],
+  ["a Dockerfile that runs Maven", { ...SPRING, Dockerfile: "FROM maven\nRUN mvn package" }, ["dockerfile:"]],
+  ["a Dockerfile that needs a jar", { ...SPRING, Dockerfile: "FROM java\nCOPY target/a.jar /" }, ["!dockerfile:"]],
   ["a workspace of Cargo", {
     "Cargo.toml": '[workspace]\nmembers = ["crates/*"]',
     "crates/cli/Cargo.toml": '[package]\nname = "cli"',

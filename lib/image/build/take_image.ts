@@ -21,7 +21,7 @@ import { fetchBlob, hasBlob, readDocument, renewBlob, storedImage, storeDocument
 /** The layers that the store has of an earlier build's image, by the digest of the uncompressed layer. */
 export function storedLayers(image: Image | undefined): Map<string, Descriptor> {
   if (image === undefined) return new Map();
-  const config = fieldsIn(descriptorIn(fieldsIn(image.digest)["config"], "config").digest);
+  const config = fieldsIn(descriptorIn(fieldsOf(fieldsIn(image.digest)["config"], "config"), "config").digest);
   const plain = itemsOf(fieldsOf(config["rootfs"], "rootfs")["diff_ids"], "diff_ids").map((one) =>
     textOf(one, "diff_ids")
   );
@@ -38,7 +38,7 @@ export async function takeImage(folder: string, stored: ReadonlyMap<string, Desc
   const exported = await resolve(undefined);
   await fetchBlob({ digest: exported }, [blobs]);
   const layers = await Array.fromAsync(itemsOf(fieldsIn(exported)["layers"], "layers"), async (item) => {
-    const named = descriptorIn(item, "a layer");
+    const named = descriptorIn(fieldsOf(item, "a layer"), "a layer");
     const { digest, size } = stored.get(named.digest) ?? named;
     if (hasBlob(digest)) renewBlob(digest);
     else await fetchBlob({ digest, size }, [blobs]);

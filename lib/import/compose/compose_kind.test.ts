@@ -415,7 +415,8 @@ test.each([
   const project = new ProjectFolder(folder);
   writeFiles(project, planFiles(project, proposal));
   const pinned = { digest: `sha256:${"a".repeat(64)}`, platforms: ["linux-x64"] };
-  const findImage = () => Promise.resolve({ pinned, defaults: { volumes: [], ports: [] } });
+  const source = path.endsWith("Dockerfile") && { path: join(folder, path) };
+  const findImage = () => Promise.resolve({ pinned, defaults: { volumes: [], ports: [] }, ...source });
   const pack = () => buildPackage(join(folder, "cells/a"), { findImage });
   const placeholder = "CELL_NEEDS_PASSWORD_HERE";
   expect(todos).toContain(`!${path} replace ${placeholder} with`);

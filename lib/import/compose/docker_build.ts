@@ -9,7 +9,9 @@ import type { Context } from "./context.ts";
 /** The `build` of a service. */
 export interface Build extends DockerfileOptions {
   /** A URL, or a folder relative to the project. */
-  readonly context: string;
+  context: string;
+  file: string;
+  target: string;
   readonly args: string[];
   readonly dockerfile: Dockerfile;
 }
@@ -28,7 +30,9 @@ export function readBuild({ project, notes, otherFiles }: Context, name: string,
     notes.demand(build.at, `${name}: the login in the URL of its build is left out. Give it to git`);
   }
 
-  const [named, inline, target] = ["dockerfile", "dockerfile_inline", "target"].map((key) => build.get(key).text());
+  const [named, inline, target = ""] = ["dockerfile", "dockerfile_inline", "target"].map((key) =>
+    build.get(key).text()
+  );
   const file = inline
     ? `${SERVICES_FOLDER}/${name}/Dockerfile`
     : join(isRemote || named?.startsWith("/") ? "" : context, named || "Dockerfile");
@@ -40,11 +44,11 @@ export function readBuild({ project, notes, otherFiles }: Context, name: string,
     const value = entry.text() ?? entry.origin.variables.find(key);
     return value === undefined ? key : `${key}=${value}`;
   });
-  return { context, file, target, args, dockerfile: readDockerfile(text ?? "", target) };
+  return { context, file, target, args, dockerfile: readDockerfile(text ?? "", target || undefined) };
 }
 
 /** The words that tell one build from another. */
-export function wordsOfBuild({ context, file, target = "", args }: Build): string[] {
+export function wordsOfBuild({ context, file, target, args }: Build): string[] {
   return [context, file, target, ...args];
 }
 
@@ -72,7 +76,8 @@ export function hideBuildArguments(
   build: Build | undefined,
   otherWords: string,
 ): void {
-  const args = build?.args ?? [];
+  if (build === undefined) return;
+  const { args } = build;
   for (const [key, { at }] of service.get("build").get("args").fields()) {
     const index = args.findIndex((one) => one.startsWith(`${key}=`));
     const value = args[index]?.slice(key.length + 1) ?? "";
@@ -81,12 +86,12 @@ export function hideBuildArguments(
     args[index] = key;
     notes.demand(at, `${name}: the build argument ${key} is a secret. Export it in the shell that deploys`);
   }
-  for (const [index, argument] of args.entries()) {
-    if (!hasMark(argument)) continue;
-    args[index] = passwords.replace(argument, (password) => password.name);
-    notes.demand(
-      service.get("build").at,
-      `${name}: its build has the argument ${argument}, whose variable is named like a password. Write the value into cell.toml`,
-    );
-  }
+  const withoutMarks = (word: string): string => {
+    if (!hasMark(word)) return word;
+    const advice = "whose variable is named like a password. Write the value into cell.toml";
+    notes.demand(service.get("build").at, `${name}: its build has ${word}, ${advice}`);
+    return passwords.replace(word, (password) => password.name);
+  };
+  args.splice(0, Infinity, ...args.map(withoutMarks));
+  for (const key of ["context", "file", "target"] as const) build[key] = withoutMarks(build[key]);
 }

@@ -53,7 +53,8 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
   if (leftOut !== undefined) throw refused(leftOut);
   assertSize(content, folder);
   // An imported Dockerfile is not packed, but the build has put its text into the image.
-  for (const path of [...ownFiles, ...imagePaths]) assertNoMissingPassword(path);
+  const ofBuild = [config.build ?? []].flat(2).map((word) => join(folder, word));
+  for (const path of [...ownFiles, ...imagePaths, ...ofBuild]) assertNoMissingPassword(path);
 
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
   const nameOf = (path: string): string => layout.nameOf(path)!;
