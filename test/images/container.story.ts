@@ -134,7 +134,7 @@ describe.skipIf(isSkipped).each([0, 4711])("with an agent of user %d", (uid) => 
   });
 
   test("the name server knows the services of uses, also beside a program that has port 53", async () => {
-    const lookUp = "nslookup -type=a db 2>&1 | grep -A1 ^Name:";
+    const lookUp = "nslookup -type=a db. 2>&1 | grep -A1 ^Name:";
     expect(await sh("web", lookUp)).toBe("Name:\tdb\nAddress: 127.0.1.1\n");
     const server = 'command = ["httpd", "-f", "-p", "53", "-h", "/www"]\nuses = ["db"]\n[cell.tcp]\nport = 53';
     await ok("deploy", source("names", server));

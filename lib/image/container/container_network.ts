@@ -134,8 +134,8 @@ export function networkFiles(subnet: string, names: NetworkNames): Record<string
   ];
   const inherited = textIfReadable("/etc/resolv.conf")?.match(/^(?:search|options)\s.*/gm) ?? [];
   // With ndots:0, a machine named like a peer in one of the search domains does not answer in its place.
-  const resolver = names.peers === undefined && names.uses.length === 0
-    ? [`nameserver ${outboundNameServer(subnet)}`, ...inherited]
+  const resolver = names.peers === undefined
+    ? [`nameserver ${names.uses.length === 0 ? outboundNameServer(subnet) : NAME_SERVER}`, ...inherited]
     : [`nameserver ${NAME_SERVER}`, ...inherited, "options ndots:0"];
   const lines = (texts: readonly string[]): string => `${texts.join("\n")}\n`;
   return { hosts: lines(hosts), hostname: lines(names.own.slice(0, 1)), "resolv.conf": lines(resolver) };
