@@ -38,7 +38,8 @@ export const PACKAGE_PROBES = {
     .map(([program, name]) => `command -v ${program} >/dev/null || echo ${name}`).join("\n"),
   missingBuilders: BUILD_PACKAGES.map((name) => `command -v ${name} >/dev/null || echo ${name}`).join("\n"),
   /** Not empty if the agent's user lacks subordinate ids. */
-  lacksIds: `for file in ${ID_FILES}; do grep -qs '^${AGENT_USER}:' $file || echo $file; done`,
+  lacksIds: `for file in ${ID_FILES}; do
+    awk -F: '$1 == "${AGENT_USER}" && $3 >= 65536' $file 2>/dev/null | grep -q . || echo $file; done`,
   /** The path of bwrap, if AppArmor restricts user namespaces and has no profile for it. Two profiles would conflict. */
   restrictedBwrap: `grep -qx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && cd /etc/apparmor.d &&
     [ ! -e ${APPARMOR_FILE} ] && ! grep -qsE '^[^#]*/bwrap"? .*[{]$' ./* &&

@@ -125,12 +125,47 @@ describe.skipIf(isSkipped).each([0, NOBODY])("with an agent of user %d", (uid) =
   });
 
   test("a build gets the secrets that it names, and no other", async () => {
-    const mounts = ["npm-token", "CELL_REGISTRY_LOGIN"].map((id) => `--mount=type=secret,id=${id}`).join(" ");
-    const folder = await source("secret", `RUN ${mounts} (env; cat /run/secrets/* /run/login.json; true) >/seen 2>&1`);
+    const ids = ["npm-token", "absent", "CELL_REGISTRY_LOGIN", "cell-backup-key"];
+    const mounts = ids.map((id) => `--mount=type=secret,id=${id}`).join(" ");
+    const folder = await source("secret", `RUN ${mounts} (env; cat /run/secrets/* /run/login.json) 2>&1 | tee /seen`);
     await setSecret("secret", "NPM_TOKEN", "is-named");
     await setSecret("secret", "OTHER", "is-hidden");
-    await ok("deploy", folder);
+    await setSecret("secret", "CELL_BACKUP_KEY", "is-hidden, and long enough for a key");
+    const { stderr } = await ok("deploy", folder);
+    expect(stderr).toContain("the secret absent is not set: cell secret set secret ABSENT --new");
+    expect(stderr).not.toContain("is-named");
     expect((await sh("secret", "cat /seen")).match(/is-(?:named|hidden)|sesame|auths/g)).toEqual(["is-named"]);
+  });
+
+  test("a change of a mounted file runs its step again, and no earlier one", async () => {
+    const folder = await source(
+      "mounts",
+      "RUN --mount=source=lock,target=/lock head -c 8 /dev/urandom | md5sum >/stamp",
+      "FROM base AS Tools-amd64\nCOPY tool /\nFROM Tools-amd64 AS tools-arm64\nFROM tools-$TARGETARCH AS chosen",
+      "FROM base\nCOPY --from=0 /stamp /",
+      "RUN --mount=source=code,target=/code cat /code >/seen",
+      "RUN --mount=from=Chosen,source=/tool,target=/tool cat /tool >>/seen",
+    );
+    const stamps = new Set<string>();
+    for (const [code, tool] of ["ab", "cb", "cd"]) {
+      for (const [name, text] of Object.entries({ lock: "", code, tool })) machine.write(`mounts/${name}`, text!);
+      expect((await ok("deploy", folder)).stderr).not.toContain("changed after the import");
+      expect(await sh("mounts", "cat /seen")).toBe(`${code}${tool}`);
+      stamps.add(await sh("mounts", "cat /stamp"));
+    }
+    expect(stamps.size).toBe(1);
+  });
+
+  test("an entrypoint that was saved on Windows is refused with that cause", async () => {
+    const folder = await source("windows", 'COPY --chmod=755 start /\nENTRYPOINT ["/start"]');
+    machine.write("windows/start", "#!/bin/sh\r\nhttpd -f\r\n");
+    expect((await cell("deploy", folder)).stderr).toContain("/start has Windows line endings");
+  });
+
+  test("another user's Dockerfile is not built", async () => {
+    const folder = await source("foreign");
+    chownSync(join(folder, "Dockerfile"), 4711, 4711);
+    expect((await cell("deploy", folder)).stderr).toContain("so its Dockerfile is not built");
   });
 
   test("a build reaches the network, but neither the machine's loopback nor its files", async () => {

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { CellError, formatSize, KeyedMutex, MIB, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
+import { hideSecrets, withoutSecrets } from "../../host/logs/mod.ts";
 import type { Limiter } from "../../host/sandbox/mod.ts";
 import { tightestMemory } from "../../host/sys/mod.ts";
 import {
@@ -56,7 +57,7 @@ export class NodeBuilds {
     assertServiceName(service);
     const { problem } = this.describe();
     if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", problem);
-    const complete = await this.#withSecrets(order);
+    const complete = await this.#withSecrets(order, onLine);
     await this.options.makeRoom(!hasRoom());
     if (this.#builds > 0) await onLine("waiting for another build on this node");
     this.#builds++;
@@ -84,15 +85,22 @@ export class NodeBuilds {
     this.#turns.run("", work).catch((error) => this.options.log(`warn: ${what}: ${toCellError(error).message}`));
   }
 
-  async #withSecrets({ secrets: given, ...order }: BuildOrder): Promise<BuildahOrder> {
+  async #withSecrets(
+    { secrets: given, ...order }: BuildOrder,
+    onLine: (line: string) => Promise<void>,
+  ): Promise<BuildahOrder> {
     const valueOf = async (name: string): Promise<string | undefined> =>
       given === undefined ? await this.options.secretOf(order.service, name) : new Map(Object.entries(given)).get(name);
     const secrets = new Map<string, string>();
     for (const id of secretsNamedIn(order.dockerfile)) {
       const name = id.toUpperCase().replace(/\W/g, "_");
-      const value = name === REGISTRY_LOGIN_SECRET ? undefined : await valueOf(id) ?? await valueOf(name);
+      // Cell's own secrets, such as the backup key, are not for the service's code.
+      if (name.startsWith("CELL_")) continue;
+      const value = await valueOf(id) ?? await valueOf(name);
       if (value !== undefined) secrets.set(id, value);
+      else await onLine(`warning: the secret ${id} is not set: cell secret set ${order.service} ${name} --new`);
     }
+    hideSecrets(Object.fromEntries(secrets), [...secrets.keys()]);
     const login = await valueOf(REGISTRY_LOGIN_SECRET);
     return { ...order, secrets, login: login === undefined ? undefined : parseLogin(login) };
   }
@@ -114,18 +122,18 @@ export class NodeBuilds {
     }, ROOM_CHECK_MS);
     const signal = AbortSignal.any([this.closed, cancelled, full.signal]);
     const [outcome] = await Promise.allSettled([
-      buildWithBuildah(order, { start: (spawn) => limiter?.start(plan, spawn) ?? spawn({}), signal, onLine }),
+      buildWithBuildah(order, {
+        start: (spawn) => limiter?.start(plan, spawn) ?? spawn({}),
+        signal,
+        onLine: (line) => onLine(withoutSecrets(line)),
+      }),
     ]);
     const overLimit = limiter?.end(INSTANCE, false);
     if (outcome.status === "fulfilled") return outcome.value;
     if (overLimit === undefined) throw outcome.reason;
-    throw new CellError(
-      "RESOURCE_EXHAUSTED",
-      `it needs more than the ${
-        formatSize(memoryBytes)
-      } of memory or the ${PROCESSES_MAX} processes that the node can ` +
-        "spare. Free some memory there, or install docker or podman on the machine that deploys",
-    );
+    const spared = `${formatSize(memoryBytes)} of memory or the ${PROCESSES_MAX} processes that the node can spare`;
+    const advice = "Free some memory there, or install docker or podman on the machine that deploys";
+    throw new CellError("RESOURCE_EXHAUSTED", `it needs more than the ${spared}. ${advice}`);
   }
 }
 

@@ -116,9 +116,10 @@ export class NodeImages {
         `warn: keeping the layers of all images until ${nameList(unreadable)} can be read or is deleted`,
       );
     }
+    // This comes first, since it renews the blobs that the next builds need.
+    if (existsSync(buildsFolder())) await (await this.builds()).prune(isUrgent);
     const removed = await pruneImages(digests, { isUrgent, unpacked: digestsOf(ready).digests, keepsAllBlobs });
     for (const digest of removed) this.options.log(`removed the unpacked image ${digest}`);
-    if (existsSync(buildsFolder())) await (await this.builds()).prune(isUrgent);
     return true;
   }
 

@@ -5,7 +5,7 @@ import type { FoundImage, ServiceIdentity } from "../../package/mod.ts";
 import type { Builder, BuildOrder, BuiltImage, Member } from "../../service/agent_api/mod.ts";
 import { askNodes, connectToAgent } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { type DockerfileBuild, readDockerfileBuild } from "./dockerfile_build.ts";
+import { type DockerfileBuild, readDockerfileBuild, textWithDigests } from "./dockerfile_build.ts";
 import { foundImage } from "./find_image.ts";
 import { storeIndex } from "./join_images.ts";
 import { buildWithEngine, ownEngine } from "./own_engine.ts";
@@ -121,14 +121,16 @@ async function buildOnNode(
   context: Context,
   node: Member,
   service: string,
-  { file, context: folder, text, stage, args }: DockerfileBuild,
+  build: DockerfileBuild,
   { pulls, secrets }: ImageBuildOptions,
 ): Promise<BuiltImage> {
+  const { file, context: folder, stage, args } = build;
   await using agent = await connectToAgent({ node: node.id });
   const pieces = await contextPieces(folder, file);
   const { bytes } = await uploadBlobs({ ...context, agent }, `${service}: sending its files`, pieces);
   if (bytes > 0) report(context, "sending", service, `${service}: sent ${formatSize(bytes)} of its files`);
-  const order = { service, dockerfile: text, context: pieces.map(({ digest }) => digest), args, pulls };
+  const dockerfile = textWithDigests(build);
+  const order = { service, dockerfile, context: pieces.map(({ digest }) => digest), args, pulls };
   for await (
     const { line, built } of agent.buildImage({ ...order, ...stage && { stage }, ...secrets && { secrets } })
   ) {

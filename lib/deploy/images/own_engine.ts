@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { CellError, outputLines, SECOND } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 import { removedAtEnd } from "../../host/sys/mod.ts";
+import { withMountDigests } from "../../image/build/mod.ts";
 import { type Platform, summaryOf } from "../../image/format/mod.ts";
 import { resolveImage } from "../../image/pull/mod.ts";
 import type { BuiltImage } from "../../service/agent_api/mod.ts";
@@ -49,6 +50,8 @@ export async function buildWithEngine(
   const tag = `localhost/cell/${service}`;
   const options = [
     ...pulls ? ["--pull"] : [],
+    // The cache of an older podman misses a change of the files that a RUN mounts.
+    ...engine === "podman" && withMountDigests(build.text, () => "") !== build.text ? ["--no-cache"] : [],
     ...build.stage === undefined ? [] : [`--target=${build.stage}`],
     ...build.args.map((one) => `--build-arg=${one}`),
   ];

@@ -1,4 +1,4 @@
-import { CellError, mapConcurrent, shortName, tolerating, UsageError } from "../../base/mod.ts";
+import { CellError, KeyedMutex, mapConcurrent, shortName, tolerating, UsageError } from "../../base/mod.ts";
 import { passedOver } from "../../host/file_trust/mod.ts";
 import { appVariables, stageVariables } from "../../host/home/mod.ts";
 import { namesDockerfile } from "../../image/format/mod.ts";
@@ -53,6 +53,8 @@ interface Packing {
   readonly guards: InheritedGuards;
   /** See `ImageBuildOptions.earlier`. */
   readonly imageBuilds?: Map<string, Promise<BuiltImage>>;
+  /** Keeps those builds in the order of the releases, so that a shared one has the same service's cache each time. */
+  readonly imageTurns?: KeyedMutex;
 }
 
 /**
@@ -109,7 +111,7 @@ export async function buildReleases(
   const planned = releases.map((release, index) => platformBuildOf(context, release, builds[index], builds, packing));
   const wanted = planned.filter((one) => one !== undefined);
   const joined = wanted.length === 0 ? [] : await buildForPlatforms(context, wanted);
-  const sharing = { ...packing, imageBuilds: new Map() };
+  const sharing = { ...packing, imageBuilds: new Map(), imageTurns: new KeyedMutex() };
   return await mapConcurrent([...releases.entries()], PACKS_AT_ONCE, async ([index, release]) => {
     const { source, name } = release;
     const built = joined[wanted.findIndex((one) => one === planned[index])] ??
@@ -204,11 +206,13 @@ async function pack(
   platform: string = ownPlatform(),
   image?: FoundImage,
 ): Promise<BuiltPackage> {
-  const { options, guards } = packing;
+  const { options, guards, imageTurns = new KeyedMutex() } = packing;
   const source = serviceSource(path, name, stage);
   assertNoLogin(source.config.env);
   const own = programSettings(source.config).image?.reference;
-  if (own !== undefined && namesDockerfile(own)) image = await buildDockerfile(context, source, isInApp, packing);
+  if (own !== undefined && namesDockerfile(own)) {
+    image = await imageTurns.run("", () => buildDockerfile(context, source, isInApp, packing));
+  }
   const files = source.kind === "typescript" ? [source.file] : [];
   report(context, "macro-expansion", undefined, await verifyPins(files));
   using progress = new TaskProgress(context);

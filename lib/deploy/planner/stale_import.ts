@@ -23,6 +23,8 @@ const IMAGE_FILE = /^(?:docker|container)file$/i;
 const PACKAGE_BUILD = /\0--(?:prefix|dir|cwd)\0([^\0]+)\0(?:run\0)?build$/;
 /** Matches a build that finds the packages itself. */
 const BUILDS_WORKSPACE = /\b(?:turbo|nx|lerna|workspaces)\b|--filter|"-r"/;
+/** Matches the lines that an import writes whatever its source says. */
+const ALWAYS_WRITTEN = /^(?:#|$|name = |\[cell\.http\]$)/;
 
 /** The result of `compareWithImport`. */
 export interface ImportComparison {
@@ -121,5 +123,5 @@ function unbuiltPackages(project: ProjectFolder, { files }: Import): string[] {
 
 function lacksLine(found: string, proposed: string): boolean {
   const lines = new Set(found.split("\n").map((line) => line.trim()));
-  return proposed.split("\n").map((line) => line.trim()).some((line) => !/^(#|$)/.test(line) && !lines.has(line));
+  return proposed.split("\n").map((line) => line.trim()).some((line) => !ALWAYS_WRITTEN.test(line) && !lines.has(line));
 }

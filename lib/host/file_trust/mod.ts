@@ -39,6 +39,7 @@ export { objectionToPackage } from "./untrusted_packages.ts";
 export { FOREIGN_SOURCE, UntrustedImports } from "./untrusted_imports.ts";
 export { UntrustedPackageFilter } from "./untrusted_package_filter.ts";
 export { canOthersAddTo, inspectPath, usersThatCount } from "./ownership.ts";
+export { assertOwnBuild } from "./own_build.ts";
 export { markedRootOf, projectRootOf } from "./project_root.ts";
 export type { Refusal } from "./import_refusal.ts";
 export { foreignCodePlugins, refusalsAround, refuseForeignCode } from "./refuse_foreign_code.ts";

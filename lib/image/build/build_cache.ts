@@ -1,10 +1,13 @@
-/** `builds/SERVICE/work` is the sandbox's folder. `builds/SERVICE/image`, which only the agent writes, names its last image. */
+/**
+ * `builds/SERVICE/work` is the sandbox's folder. Beside it, `image` and `context` have the digests of the last image and of
+ * its context's pieces. Only the agent writes those.
+ */
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, DAY } from "../../base/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import { type Image, isDigest } from "../format/mod.ts";
-import { buildsFolder, storedImage } from "../store/mod.ts";
+import { buildsFolder, hasBlob, renewBlob, storedImage } from "../store/mod.ts";
 import { runInSandbox } from "./build_sandbox.ts";
 
 /** A cache stays this long after its last build while a release has its image, and else for the shorter time. */
@@ -21,16 +24,23 @@ export function lastImage(service: string): Image | undefined {
   return isDigest(digest) ? storedImage(digest) : undefined;
 }
 
-/** Records the image of a build. */
-export function recordImage(service: string, digest: string): void {
-  writeFileSync(join(buildsFolder(), service, "image"), digest);
+/** Records the image of a build, and the pieces of its context. */
+export function recordBuild(service: string, image: string, context: readonly string[]): void {
+  writeFileSync(join(buildsFolder(), service, "image"), image);
+  writeFileSync(join(buildsFolder(), service, "context"), context.join("\n"));
 }
 
-/** Removes the idle caches, or all if the disk is short. Returns their services. No build may run. */
+/**
+ * Removes the idle caches, or all if the disk is short, and returns their services. It renews the contexts of the others,
+ * so that the store keeps them. No build may run.
+ */
 export async function pruneBuildCaches(isUrgent: boolean): Promise<string[]> {
-  const services = (existsSync(buildsFolder()) ? readdirSync(buildsFolder()) : []).filter((one) =>
-    isUrgent || isIdle(one)
-  );
+  const all = existsSync(buildsFolder()) ? readdirSync(buildsFolder()) : [];
+  const { services = [], kept = [] } = Object.groupBy(all, (one) => isUrgent || isIdle(one) ? "services" : "kept");
+  for (const service of kept) {
+    const pieces = textIfReadable(join(buildsFolder(), service, "context"))?.split("\n") ?? [];
+    for (const digest of pieces) if (isDigest(digest) && hasBlob(digest)) renewBlob(digest);
+  }
   for (const service of services) {
     let said = "";
     const onLine = (line: string): void => void (said = line);

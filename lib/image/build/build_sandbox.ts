@@ -60,11 +60,11 @@ export function buildProblem(): string | undefined {
   const missing = Object.entries(PROGRAMS).filter(([program]) => Bun.which(program, { PATH }) === null);
   if (missing.length > 0) {
     const install = installCommand(missing.map(([, name]) => name).join(" "));
-    return `${missing[0]![0]} is not installed. Run \`cell setup\` for it again, or ${install}`;
+    return `${missing[0]![0]} is not installed: ${install}`;
   }
   if (hasIds()) return undefined;
-  return "the agent's user has no subordinate ids. Run `cell setup` for it again, or give that user 65536 of them " +
-    "in /etc/subuid and /etc/subgid";
+  return "the agent's user has no subordinate ids. Give it 65536 of them in /etc/subuid and /etc/subgid. " +
+    "On a server, `cell setup` does that";
 }
 
 /** Runs a script as root of a new sandbox, with `folder` at `WORK`. Resolves to its exit code. It ends with the agent. */

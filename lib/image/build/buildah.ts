@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { CellError } from "../../base/mod.ts";
-import { type Image, isDigest } from "../format/mod.ts";
+import { CellError, nameList } from "../../base/mod.ts";
+import { type Image, isDigest, platformOf } from "../format/mod.ts";
 import { holdStore, readBlob } from "../store/mod.ts";
-import { lastImage, recordImage, workFolder } from "./build_cache.ts";
+import { lastImage, recordBuild, workFolder } from "./build_cache.ts";
 import { runInSandbox, type SandboxOptions, WORK } from "./build_sandbox.ts";
-import { withoutLinks } from "./dockerfile_text.ts";
+import { newerSyntaxIn, withoutLinks, withPlainStages } from "./dockerfile_text.ts";
 import { storedLayers, takeImage } from "./take_image.ts";
 
 const PREAMBLE = `export HOME=/run/home XDG_RUNTIME_DIR=/run TMPDIR=${WORK}/tmp REGISTRY_AUTH_FILE=/run/login.json
@@ -60,8 +60,10 @@ export async function buildWithBuildah(
   const auths = login === undefined
     ? {}
     : { [login.registry]: { auth: Buffer.from(login.credentials).toString("base64") } };
+  const architecture = platformOf().split("/")[1];
+  const ofPlatform = ["TARGET", "BUILD"].flatMap((side) => [`${side}OS=linux`, `${side}ARCH=${architecture}`]);
   const files = {
-    "/run/Dockerfile": withoutLinks(dockerfile),
+    "/run/Dockerfile": withPlainStages(withoutLinks(dockerfile), [...ofPlatform, ...args]),
     // The sender has applied the rules, and may have taken them from another file.
     "/run/ignore": "",
     "/run/login.json": JSON.stringify({ auths }),
@@ -71,7 +73,7 @@ export async function buildWithBuildah(
   };
   const words = [
     `--pull=${pulls ? "always" : "missing"}`,
-    ...stage === undefined ? [] : [`--target=${stage}`],
+    ...stage === undefined ? [] : [`--target=${stage.toLowerCase()}`],
     ...args.map((one) => `--build-arg=${one}`),
     ...[...secrets.keys()].map((id, index) => `--secret=id=${id},src=/run/secret-${index}`),
   ];
@@ -86,11 +88,13 @@ export async function buildWithBuildah(
     },
   });
   if (exitCode !== 0) {
-    const advice = "Correct the cause that it has printed, and repeat this command";
+    const newer = newerSyntaxIn(dockerfile);
+    const advice = "Correct the cause that it has printed, and repeat this command" +
+      (newer.length > 0 ? `. The node's buildah may be too old for ${nameList(newer)}` : "");
     throw new CellError("FAILED_PRECONDITION", `buildah ended with exit code ${exitCode}. ${advice}`);
   }
   const image = await takeImage(join(workFolder(service), "out"), stored);
-  recordImage(service, image.digest);
+  recordBuild(service, image.digest, context);
   return { image, layers };
 }
 

@@ -1,5 +1,5 @@
 import { lstatSync, openSync, readdirSync, readlinkSync, readSync, type Stats } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { Header, type HeaderData, Pax } from "tar/core/raw";
 import { CellError, KIB, MIB, periodicYield } from "../../base/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
@@ -47,6 +47,18 @@ export async function contextPieces(context: string, dockerfile: string): Promis
     const read = (offset: number): AsyncIterable<Uint8Array> => skipping(archiveOf(context, group), offset);
     return { digest: `sha256:${hasher.digest("hex")}`, size, read };
   });
+}
+
+/** Returns a digest of a context's files at or below `path`, without their times. A link or an unknown path stands for all. */
+export function contentDigest(context: string, dockerfile: string, path: string): string {
+  const all = [...entriesBelow(context, "", DockerIgnore.of(context, dockerfile))];
+  const top = relative("/", join("/", path));
+  const isPlain = all.some((entry) => entry.path === top && !entry.stats.isSymbolicLink());
+  const entries = all.filter((entry) => !isPlain || `${entry.path}/`.startsWith(`${top}/`));
+  const hasher = new Bun.CryptoHasher("sha256");
+  for (const { stats } of entries) stats.mtimeMs = 0;
+  for (const chunk of archiveOf(context, entries)) hasher.update(chunk);
+  return hasher.digest("hex");
 }
 
 /** Sockets and devices are left out. */

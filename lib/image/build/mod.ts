@@ -8,7 +8,7 @@
  *         crun             each RUN, in a container that gets only the secrets of its own line
  *
  * **The context travels as blobs** (`context.ts`). Each is a tar archive of some files, so a deploy sends only the pieces
- * that have changed, and the store prunes them like any blob.
+ * that have changed. The store keeps them as long as the cache.
  *
  * **Each service has a cache of its own** (`build_cache.ts`), so that a preview cannot plant a layer for production.
  * Its files belong to subordinate ids, which only the sandbox can remove.
@@ -21,5 +21,5 @@
 export { pruneBuildCaches } from "./build_cache.ts";
 export { buildProblem, type SandboxOptions } from "./build_sandbox.ts";
 export { type BuildahOrder, buildWithBuildah, tidyCache } from "./buildah.ts";
-export { contextPieces } from "./context.ts";
-export { secretsNamedIn } from "./dockerfile_text.ts";
+export { contentDigest, contextPieces } from "./context.ts";
+export { secretsNamedIn, withMountDigests } from "./dockerfile_text.ts";

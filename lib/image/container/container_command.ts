@@ -1,6 +1,7 @@
-import { lstatSync, statSync } from "node:fs";
+import { constants, lstatSync, openSync, readSync, statSync } from "node:fs";
 import { posix } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 import type { ImageConfig } from "../format/mod.ts";
 import { resolveInRoot } from "../store/mod.ts";
 import type { RootView } from "./container_root.ts";
@@ -42,12 +43,23 @@ export function withImageEntrypoint(
 export function assertExecutable(word: string, { view, workdir, env }: ContainerProcess): void {
   const folders = word.includes("/") ? [""] : env["PATH"]!.split(":");
   const files = folders.flatMap((folder) =>
-    orElse(() => [lstatSync(resolveInRoot(view.path, posix.resolve(workdir, folder, word)))], [])
-  ).filter((entry) => entry.isFile());
-  if (files.some(({ mode }) => (mode & 0o100) !== 0)) return;
+    orElse(() => [resolveInRoot(view.path, posix.resolve(workdir, folder, word))], [])
+  ).filter((path) => orElse(() => lstatSync(path).isFile(), false));
+  const program = files.find((path) => (lstatSync(path).mode & 0o100) !== 0);
+  if (program !== undefined && !orElse(() => isWindowsScript(program), false)) return;
+  if (program !== undefined) {
+    throw new CellError("FAILED_PRECONDITION", `the script ${word} has Windows line endings (CRLF). Save it with LF`);
+  }
   const searched = word.includes("/") ? "" : `, on its PATH (${env["PATH"]})`;
   const why = files.length > 0 ? "may not be executed" : `was not found in the image${searched}`;
   throw new CellError("FAILED_PRECONDITION", `the program ${word} ${why}`);
+}
+
+/** The kernel would look for an interpreter whose name ends in a carriage return. */
+function isWindowsScript(path: string): boolean {
+  using file = ownedFile(openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK));
+  const head = Buffer.alloc(256);
+  return /^#! *\S+\r\n/.test(head.toString("latin1", 0, readSync(file.fd, head)));
 }
 
 /** Returns bubblewrap's options for the users and the host name of a new container. */

@@ -12,6 +12,6 @@
  * - 408, 429, 5xx and broken connections are retried, after `Retry-After` if that is short.
  * - A server may ignore `Range`. The `urls` of a layer are never followed.
  */
-export type { ImageSource } from "./image_source.ts";
+export { collectDocument, type ImageSource } from "./image_source.ts";
 export { openLocalImage } from "./local_image.ts";
 export { openRegistry } from "./registry.ts";

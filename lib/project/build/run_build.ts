@@ -1,7 +1,7 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { answerWithin, CellError, orElse, outputLines, plainVariables, SECOND, toCellError } from "../../base/mod.ts";
-import { describeUser } from "../../host/file_trust/mod.ts";
+import { assertOwnBuild } from "../../host/file_trust/mod.ts";
 import { namesDockerfile, parseImageReference } from "../../image/format/mod.ts";
 import {
   type BuildStage,
@@ -25,7 +25,6 @@ import { completeEnvironment, removeEnvironment } from "./python_environment.ts"
 import { installPython, pythonInstaller } from "./python_install.ts";
 import { type Command, placeholdersIn, type TargetCommands, targetCommands } from "./target_commands.ts";
 
-const ROOT = 0;
 const STDERR = 2;
 const LAST_LINES_MS_MAX = 1 * SECOND;
 const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
@@ -77,16 +76,8 @@ export function readBuild(fileOrFolder: string, { tell }: BuildOutput, stage?: B
   const folder = sourceFolder(identity);
   const isList = Array.isArray(build[0]);
   const commands = isList ? build.map((command) => [command].flat()) : [build.flat()];
-  for (const path of [configFile(identity.folder), identity.folder, folder]) {
-    const { uid } = statSync(path);
-    if (uid === ROOT || uid === process.geteuid?.()) continue;
-    const text = commands.map((command) => command.join(" ")).join(" && ");
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `${path} belongs to ${describeUser(uid)}, so its [cell] build does not run: ${text}. ` +
-        "Run cell as that user, or work in a copy of your own",
-    );
-  }
+  const text = commands.map((command) => command.join(" ")).join(" && ");
+  assertOwnBuild([configFile(identity.folder), identity.folder, folder], `its [cell] build does not run: ${text}`);
   const names = placeholdersIn(commands);
   if (!isList && names.length > 0) {
     tell(`warning: Cell fills in {${names[0]}} only in a list of commands: build = [${JSON.stringify(build)}]`);
