@@ -32,7 +32,7 @@ export async function startAgent(location: NodeLocation = {}): Promise<Started> 
   if (process.execPath === AGENT_BINARY && result.home === AGENT_HOME) {
     throw new CellError(
       "FAILED_PRECONDITION",
-      `the agent is stopped, and systemd has to start it: systemctl start ${UNIT}`,
+      `the agent is stopped, and systemd has to start it: sudo systemctl start ${UNIT}`,
     );
   }
   const started = startDetached(selfCommand("nucleus", DETACHED));
