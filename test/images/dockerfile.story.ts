@@ -143,7 +143,7 @@ describe.skipIf(isSkipped).each([0, NOBODY])("with an agent of user %d", (uid) =
       "RUN --mount=source=lock,target=/lock head -c 8 /dev/urandom | md5sum >/stamp",
       "FROM base AS Tools-amd64\nCOPY tool /\nFROM Tools-amd64 AS tools-arm64\nFROM tools-$TARGETARCH AS chosen",
       "FROM base\nCOPY --from=0 /stamp /",
-      "RUN --mount=source=code,target=/code cat /code >/seen",
+      "WORKDIR /app\nRUN --mount=source=code,target=code cat code >/seen",
       "RUN --mount=from=Chosen,source=/tool,target=/tool cat /tool >>/seen",
     );
     const stamps = new Set<string>();

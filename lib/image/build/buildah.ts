@@ -4,10 +4,12 @@ import { type Image, isDigest, platformOf } from "../format/mod.ts";
 import { holdStore, readBlob } from "../store/mod.ts";
 import { lastImage, recordBuild, workFolder } from "./build_cache.ts";
 import { runInSandbox, type SandboxOptions, WORK } from "./build_sandbox.ts";
-import { newerSyntaxIn, withoutLinks, withPlainStages } from "./dockerfile_text.ts";
+import { newerSyntaxIn, withAbsoluteTargets, withoutLinks, withPlainStages } from "./dockerfile_text.ts";
 import { storedLayers, takeImage } from "./take_image.ts";
 
+/** A newer buildah refuses to work without netavark, although it never runs that in the sandbox's network. */
 const PREAMBLE = `export HOME=/run/home XDG_RUNTIME_DIR=/run TMPDIR=${WORK}/tmp REGISTRY_AUTH_FILE=/run/login.json
+export CONTAINERS_HELPER_BINARY_DIR=/run; ln -s /bin/false /run/netavark
 buildah() { command buildah --root ${WORK}/storage --runroot /run/storage --storage-driver overlay "$@"; }
 rm -rf context out
 mkdir -p tmp`;
@@ -63,7 +65,7 @@ export async function buildWithBuildah(
   const architecture = platformOf().split("/")[1];
   const ofPlatform = ["TARGET", "BUILD"].flatMap((side) => [`${side}OS=linux`, `${side}ARCH=${architecture}`]);
   const files = {
-    "/run/Dockerfile": withPlainStages(withoutLinks(dockerfile), [...ofPlatform, ...args]),
+    "/run/Dockerfile": withAbsoluteTargets(withPlainStages(withoutLinks(dockerfile), [...ofPlatform, ...args])),
     // The sender has applied the rules, and may have taken them from another file.
     "/run/ignore": "",
     "/run/login.json": JSON.stringify({ auths }),

@@ -1,5 +1,12 @@
 import { expect, test } from "bun:test";
-import { newerSyntaxIn, secretsNamedIn, withMountDigests, withoutLinks, withPlainStages } from "./dockerfile_text.ts";
+import {
+  newerSyntaxIn,
+  secretsNamedIn,
+  withAbsoluteTargets,
+  withMountDigests,
+  withoutLinks,
+  withPlainStages,
+} from "./dockerfile_text.ts";
 
 test("a secret is named by its id, or else by its target, and not by a comment or a cache", () => {
   const text = `RUN --mount=type=secret,id=A --mount=id=b.c,type=secret,required \\
@@ -42,6 +49,18 @@ test("a stage is found in any case and through variables, and the name of an ima
     "RUN --mount=from=Node,target=/a true": "RUN --mount=from=node,target=/a true",
   };
   expect(withPlainStages(Object.keys(lines).join("\n"), ["TARGETARCH=arm64"])).toBe(Object.values(lines).join("\n"));
+});
+
+test("a relative target of a mount lies in the folder of its stage", () => {
+  const lines = {
+    "FROM a AS one\nWORKDIR /usr\n\n  workdir app\r": "FROM a AS one\nWORKDIR /usr\n\n  workdir app\r",
+    "RUN --mount=target=. \\\n --mount=dst=/b c --target=d":
+      "RUN --mount=target=/usr/app \\\n --mount=dst=/b c --target=d",
+    "FROM a\nWORKDIR $APP\nRUN --mount=type=cache,dst=a b": "FROM a\nWORKDIR $APP\nRUN --mount=type=cache,dst=$APP/a b",
+    "FROM one\nRUN --mount=target=a,ro b": "FROM one\nRUN --mount=target=/usr/app/a,ro b",
+    "FROM a\nRUN --mount=target=a b": "FROM a\nRUN --mount=target=a b",
+  };
+  expect(withAbsoluteTargets(Object.keys(lines).join("\n"))).toBe(Object.values(lines).join("\n"));
 });
 
 test("newer syntax is named", () => {

@@ -61,6 +61,20 @@ export function withPlainStages(dockerfile: string, args: readonly string[]): st
   }).replace(OPTIONS, (start) => start.replace(/(?<=[-,=]from=)[\w.-]+(?![^\s,\\])/g, plain));
 }
 
+/** Puts the stage's `WORKDIR` before each relative target of a mount, as `docker init` writes them. buildah refuses those. */
+export function withAbsoluteTargets(dockerfile: string): string {
+  const ofStages = new Map<string, string | undefined>();
+  let stage = "";
+  return dockerfile.split(new RegExp(`(?=${LINE_START}(?:FROM|WORKDIR)\\s)`, "im")).map((part) => {
+    const [, , base, naming = ""] = [...part.matchAll(FROM)][0] ?? [];
+    if (base !== undefined) ofStages.set(stage = naming.split(/\s/).at(-1)!, ofStages.get(base));
+    const named = /^[ \t]*WORKDIR[ \t]+["']?([^\s"']+)/i.exec(part)?.[1];
+    const within = (path: string): string => /^[/$]/.test(path) ? path : posix.join(ofStages.get(stage) ?? "", path);
+    if (named !== undefined) ofStages.set(stage, within(named));
+    return part.replace(OPTIONS, (start) => start.replace(/(?<=[,=](?:target|dst|destination)=)[^\s,"'\\]+/g, within));
+  }).join("");
+}
+
 /** Names what the Dockerfile has of the syntax that Debian 12's buildah lacks. */
 export function newerSyntaxIn(dockerfile: string): string[] {
   return Object.entries(NEWER_SYNTAX).filter(([, pattern]) => pattern.test(dockerfile)).map(([name]) => name);
