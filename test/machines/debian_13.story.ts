@@ -36,11 +36,12 @@ describe.skipIf(lacksGuest())("on Debian 13", () => {
 
   testBuild(() => vps);
 
-  test("the kernel ends a build that takes all memory, and no service", async () => {
+  test("a build that takes all memory ends before the machine runs out", async () => {
     writeDockerfile(vps, "tail /dev/zero");
     const { stderr } = await vps.run([BINARY, "deploy", "./built", ...vps.remote]);
     expect(stderr).toMatch(/it needs more than the .* of memory/);
-    expect(await vps.shell("dmesg | grep -o 'oom_memcg=[^,]*' | sort -u")).toMatch(/^oom_memcg=\S*cell\.build@0\S*\n$/);
+    expect(await vps.shell("dmesg")).not.toContain("global_oom");
+    expect(await vps.shell("cell exec built -- wget -qO- 127.0.0.1:8080 </dev/null")).toBe("999\n");
   });
 
   test("an agent of root starts and enters a service and a container", async () => {

@@ -6,7 +6,7 @@ import { eachInHome, rejection } from "../../base/testing/mod.ts";
 import { PLATFORMS } from "../format/mod.ts";
 import { openLocalImage } from "../sources/mod.ts";
 import { blobPath, hasBlob, pruneImages, unpackedImage } from "../store/mod.ts";
-import { blobFile, MockRegistry, writeLayout } from "../testing/mod.ts";
+import { blobFile, describeTree, MockRegistry, writeLayout } from "../testing/mod.ts";
 import { downloadImage, pullImage, resolveImage } from "./mod.ts";
 import type { PullProgress } from "./progress.ts";
 
@@ -32,6 +32,23 @@ describe.skipIf(process.platform !== "linux")("pullImage", () => {
     expect(registry.requests).toHaveLength(5);
     expect(reports[0]!.phase).toBe("download");
     expect(reports.at(-1)).toMatchObject({ phase: "unpack", doneBytes: reports[0]!.totalBytes });
+  });
+
+  test("releases share the files of their common layers, and each has exactly its own", async () => {
+    const files = [{ path: "usr/large", content: "same" }, { path: "etc/crontab" }, { path: "usr/old" }];
+    const pull = async (name: string, ...layers: { path: string; content?: string }[][]): Promise<string> => {
+      const digest = writeLayout(join(folder, name), { layers: [files, ...layers] });
+      using registry = new MockRegistry(join(folder, name));
+      return (await pullImage({ digest, reference: registry.reference })).root;
+    };
+    await pull("first", [{ path: "usr/one" }]);
+    const second = await pull("second", [{ path: "usr/.wh.old" }]);
+    const third = await pull("third", [{ path: "usr/old", content: "new" }]);
+    const common = ["etc/ 755", "etc/crontab 755 x1", "usr/ 755", "usr/large 755 x3 same"];
+    expect([describeTree(second), describeTree(third)]).toEqual([common, [...common, "usr/old 755 x1 new"]]);
+    setSystemTime(Date.now() + 2 * HOUR);
+    await pruneImages(new Set());
+    expect(readdirSync(join(third, "../../bases"))).toEqual([]);
   });
 
   test("an old image that is pulled again is not pruned before its release names it", async () => {

@@ -2,7 +2,15 @@ import { mapConcurrent } from "../../base/mod.ts";
 import { type Layer, parseImageReference, type Platform, shortDigest } from "../format/mod.ts";
 import { RootWriter } from "../layers/mod.ts";
 import { type ImageSource, openRegistry } from "../sources/mod.ts";
-import { blobPath, type BlobSource, createRoot, fetchBlob } from "../store/mod.ts";
+import {
+  baseLength,
+  blobPath,
+  type BlobSource,
+  createFolder,
+  fetchBlob,
+  saveBase,
+  startFromBase,
+} from "../store/mod.ts";
 import { failedAt } from "./failed_at.ts";
 import { fetchDocuments } from "./fetch_documents.ts";
 import { ProgressMeter, type PullProgress } from "./progress.ts";
@@ -39,15 +47,15 @@ export async function runJob(
   const { platforms } = await fetchDocuments(job.digest, job.platforms, { origin }, signal);
   const meter = new ProgressMeter(platforms.flatMap(({ layers }) => layers), onProgress);
   for (const { manifest, layers } of platforms) {
-    const fetch = (writer?: RootWriter): Promise<void> =>
-      fetchLayers(writer, layers, origin ? [origin.blobs] : [], meter, signal);
-    await (job.needsRoot ? createRoot(manifest.digest, (root) => fetch(new RootWriter(root)), signal) : fetch());
+    const fetch = (root?: string): Promise<void> =>
+      fetchLayers(root, layers, origin ? [origin.blobs] : [], meter, signal);
+    await (job.needsRoot ? createFolder("roots", manifest.digest, fetch, signal) : fetch());
   }
 }
 
-/** Downloads layers or checks the stored ones, and passes each to `writer` while the later ones arrive. */
+/** Downloads layers or checks the stored ones, and applies each to the empty folder `root` while the later ones arrive. */
 async function fetchLayers(
-  writer: RootWriter | undefined,
+  root: string | undefined,
   layers: readonly Layer[],
   sources: readonly BlobSource[],
   meter: ProgressMeter,
@@ -64,16 +72,34 @@ async function fetchLayers(
     );
     ended.resolve();
   });
-  for (const { layer, ended } of queue) {
-    await ended.promise;
-    if (signal.aborted || writer === undefined) break;
+  if (root !== undefined) await unpack(root, queue, meter, signal).catch((error) => failed.abort(error));
+  await downloads;
+  signal.throwIfAborted();
+}
+
+/** Applies each layer when its download has ended, except those of a base. */
+async function unpack(
+  root: string,
+  queue: readonly { layer: Layer; ended: PromiseWithResolvers<void> }[],
+  meter: ProgressMeter,
+  signal: AbortSignal,
+): Promise<void> {
+  const layers = queue.map(({ layer }) => layer);
+  const [present, saved] = [startFromBase(layers, root), baseLength(layers)];
+  const writer = new RootWriter(root);
+  for (const [index, { layer, ended }] of queue.entries()) {
     const onBytes = (bytes: number): void => {
       signal.throwIfAborted();
       meter.note("unpack", layer, bytes);
     };
-    await writer.apply(blobPath(layer.digest), onBytes).then(() => onBytes(layer.size))
-      .catch((error) => failed.abort(failedAt(`unpacking the layer ${shortDigest(layer.digest)}`, error)));
+    if (index >= present) {
+      await ended.promise;
+      signal.throwIfAborted();
+      await writer.apply(blobPath(layer.digest), onBytes).catch((error) => {
+        throw failedAt(`unpacking the layer ${shortDigest(layer.digest)}`, error);
+      });
+      if (index + 1 === saved) await saveBase(layers.slice(0, saved), root, signal);
+    }
+    onBytes(layer.size);
   }
-  await downloads;
-  signal.throwIfAborted();
 }

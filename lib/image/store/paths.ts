@@ -4,7 +4,7 @@ import { home, imagesDirectory } from "../../host/home/mod.ts";
 import { invalidImage, isDigest, quoted } from "../format/mod.ts";
 
 const VERSION = "v1";
-const FOLDERS = ["blobs", "roots", "partial", "trash"] as const;
+const FOLDERS = ["blobs", "roots", "bases", "partial", "trash"] as const;
 
 /** The store, or one of its folders. It need not exist. */
 export function storeFolder(folder: (typeof FOLDERS)[number] | "" = ""): string {

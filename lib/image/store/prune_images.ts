@@ -2,6 +2,7 @@ import { existsSync, lstatSync, readdirSync, renameSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { CellError, HOUR, MINUTE, tolerating } from "../../base/mod.ts";
+import { basesOfRoots } from "./bases.ts";
 import { unlessLocked } from "./locks.ts";
 import { createStore, storeFolder } from "./paths.ts";
 import { surveyStored } from "./stored_images.ts";
@@ -57,6 +58,10 @@ function moveUnusedToTrash(
     const isUnused = !neededRoots.has(digest) && isOld(root) && isOld(join(storeFolder("blobs"), name));
     if (isUnused && unlessLocked(root, () => discard(root))) removed.push(digest);
     else for (const blob of blobsOf(digest)) needed.add(blob);
+  }
+  const bases = basesOfRoots();
+  for (const name of readdirSync(storeFolder("bases"))) {
+    if (!bases.has(`sha256:${name}`)) discard(join(storeFolder("bases"), name));
   }
   for (const folder of keepsAllBlobs ? [] : [storeFolder("blobs"), storeFolder("partial")]) {
     const unneeded = readdirSync(folder).filter((name) => !needed.has(`sha256:${name}`));

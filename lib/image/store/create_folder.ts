@@ -4,14 +4,15 @@ import { removedAtEnd, syncFileSystem, syncPath } from "../../host/sys/mod.ts";
 import { holdStore, lockPartial } from "./locks.ts";
 import { pathIn } from "./paths.ts";
 
-/** Has `fill` write the root of a manifest into an empty folder, unless the root exists. It blocks for the disk. */
-export async function createRoot(
-  manifest: string,
+/** Has `fill` write a root or a base into an empty folder, unless it exists. It blocks for the disk. */
+export async function createFolder(
+  kind: "roots" | "bases",
+  digest: string,
   fill: (folder: string) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<void> {
-  const root = pathIn("roots", manifest);
-  const partial = `${pathIn("partial", manifest)}.root`;
+  const root = pathIn(kind, digest);
+  const partial = `${pathIn("partial", digest)}.root`;
   using _store = await holdStore(signal);
   using _writer = await lockPartial(partial, signal);
   if (existsSync(root)) return;
