@@ -34,7 +34,7 @@ function imported(files: Files): string {
   writeFiles(project, planned);
   (proposal.files.length > 1 ? readApp : readServiceConfig)(project.path);
   const todos = proposal.todos.map(({ at = "", text, isEssential }) => `${isEssential ? "must" : "may"} ${at} ${text}`);
-  return [...planned.map(({ text }) => text.replaceAll('", "', " ")), ...todos].join("\n");
+  return [...planned.map(({ text }) => text.replace(/",\s+"/g, " ")), ...todos].join("\n");
 }
 
 test("an import accepts its earlier settings without `disposable`", () => {

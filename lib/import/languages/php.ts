@@ -10,8 +10,18 @@ import { readSources } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const INDEX_FILES = ["public/index.php", "web/index.php", "public_html/index.php", "index.php"];
-/** Without a `php.ini`, PHP shows errors to visitors with the status 200, so a broken release would pass its check. */
-const SERVER = "php -d display_errors=0 -d log_errors=1 -S {host}:{port}";
+/** The settings that must not depend on the node's `php.ini`. */
+const SETTINGS = [
+  // Otherwise PHP shows errors to visitors with the status 200, so a broken release would pass its check.
+  "display_errors=0",
+  "log_errors=1",
+  // Debian keeps sessions in a folder that the sandbox hides, and leaves their removal to cron. Empty means TMPDIR.
+  "session.save_path=",
+  "session.gc_probability=1",
+  // Debian leaves $_ENV empty, and PHP's own server puts no variables into $_SERVER.
+  "variables_order=EGPCS",
+];
+const SERVER = `php -d ${SETTINGS.join(" -d ")} -S {host}:{port}`;
 /** Matches the usual names of the folders in which a site saves its settings, users and files. */
 const STATE_FOLDER =
   /^_?(?:cfg|conf|configs?|configuration|settings|users|accounts|data|db|storage|content|files|uploads?|sessions|cache|logs?|te?mp|var)$/i;
