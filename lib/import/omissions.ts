@@ -7,7 +7,7 @@ import { type Import, ProjectFolder, type ProjectKind, type Todo } from "./propo
 
 /** Matches the folders whose programs are no part of the product. */
 const AUXILIARY =
-  /^(?:\..*|node_modules|vendor|venv|cells|dist|build|target|public|static|themes|docs?|examples?|e2e|tests?|tools|scripts|contrib|packaging|docker|dev)$/;
+  /^(?:\..*|node_modules|vendor|venv|cells|dist|build|target|public|static|themes|docs?|examples?|e2e|tests?|tools|scripts|contrib|packaging|docker|dev)$/i;
 /** The folders whose own folders are often programs. */
 const GROUPS = ["apps", "services"];
 /** The search for programs ends after this many folders. */
@@ -25,7 +25,10 @@ export function omissionTodos(project: ProjectFolder, found: Import, kinds: read
         : join(folder, String(settings.find(({ key }) => key === "source")?.value ?? "."))
     );
   const advice = (file: string): string[] => [importCommand(project, file)];
-  const [own] = services.some(({ isForDevelopment }) => isForDevelopment) ? programsIn(project, kinds) : [];
+  // A Procfile has the command for production, which the import of a language can only guess.
+  const [own] = services.some(({ isForDevelopment }) => isForDevelopment)
+    ? [...markersOf(project, ".", [PROCFILE]), ...programsIn(project, kinds)]
+    : [];
   return [
     ...composeTodos(project, found),
     ...services.filter(({ isForDevelopment }) => isForDevelopment && own !== undefined).map(({ key, at }) => ({
@@ -61,14 +64,16 @@ function composeTodos(project: ProjectFolder, { from, composeFile }: Import): To
   const files = OTHER_COMPOSE_FOLDERS.flatMap((folder) => project.list(folder).map((name) => join(folder, name)))
     .filter((path) => /compose\b[^/]*\.ya?ml$/.test(path) && (composeFile === undefined || path.includes("/")));
   return files.map((at) => {
-    const keys = tolerating(CellError, () => surveyCompose(project, at))?.map(({ key }) => key) ?? [];
+    const services = tolerating(CellError, () => surveyCompose(project, at)) ?? [];
+    const keys = services.map(({ key }) => key);
     return {
       text: `Cell imported ${from}, and runs nothing of this file${keys.length > 0 ? `: ${nameList(keys)}` : ""}. ` +
         "To import it instead:",
       lines: [importCommand(project, at)],
       at,
-      // The files in folders describe other ways to run the same project.
-      isEssential: !at.includes("/"),
+      // The files in folders describe other ways to run the same project. The import of a file for development advises
+      // against itself.
+      isEssential: !at.includes("/") && !services.some(({ isForDevelopment }) => isForDevelopment),
     };
   });
 }
@@ -133,7 +138,7 @@ function leftOutBelow(
     workspace?.usedBy(join(project.path, folder)) ?? []
   );
   const isUsed = (folder: string): boolean =>
-    isNamed(folder) || needed.some(({ path }) => path === join(project.path, folder));
+    isNamed(folder) || isEmbedded(project, folder) || needed.some(({ path }) => path === join(project.path, folder));
   const programs = [".", ...GROUPS].flatMap((group) =>
     project.list(group).filter((name) => !AUXILIARY.test(name)).map((name) => join(group, name))
   ).filter((folder) => !members.includes(folder) && markersOf(project, folder, kinds).length > 0 && !isUsed(folder))
@@ -153,6 +158,15 @@ function leftOutBelow(
       isEssential: true,
     })),
   ];
+}
+
+/** Whether the Go program at the top has the files of a folder in its binary. */
+function isEmbedded(project: ProjectFolder, folder: string): boolean {
+  const embeds = (place: string, pattern: RegExp): boolean =>
+    project.list(place).filter((name) => name.endsWith(".go"))
+      .some((name) => pattern.test(tolerating(CellError, () => project.text(join(place, name))) ?? ""));
+  return project.hasFile("go.mod") && !project.hasFile(join(folder, "go.mod")) &&
+    (embeds(folder, /^\/\/go:embed /m) || embeds(".", new RegExp(`^//go:embed .*\\b${RegExp.escape(folder)}/`, "m")));
 }
 
 function markersOf(project: ProjectFolder, folder: string, kinds: readonly ProjectKind[]): string[] {
