@@ -2,11 +2,14 @@ import { basename, dirname } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
-import { portTodos, readSources, settingsOf } from "./sources.ts";
+import { portTodos, readSources, settingsOf, type Source } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const LISTENS = /ListenAndServe|http\.Serve|\b(?:gin\.(?:Default|New)|echo\.New|fiber\.New)\(/;
 const ADDRESS_FLAG = /\bflag\.\w+\((?:&[\w.]+, *)?"(addr|address|listen|http|port)", *("[^"]*:)?/;
+/** Matches the subcommand of Cobra that starts a server, and its flag for the port. */
+const SUBCOMMAND = /\bUse: +"(serve|server)\b/;
+const PORT_FLAG = /Flags\(\)\.\w+\((?:&[\w.]+, *)?"port",/;
 const BINARIES = `${BUILD_FOLDER}/bin`;
 
 /** Projects with a `go.mod`. */
@@ -30,7 +33,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const [, flag, hasHost] = ADDRESS_FLAG.exec(textOf(main)) ?? [];
   const option = flag === undefined ? "" : ` -${flag}=${flag === "port" && !hasHost ? "" : "{host}:"}{port}`;
   const line = mapSteps(
-    given ?? nameOf(main) + option,
+    given ?? nameOf(main) + (option || subcommandOf(sources)),
     (step) =>
       step.replace(/^(?:go run )?(\S+)/, (written, word: string) => {
         const name = nameOf(word.endsWith(".go") ? dirname(word) : word);
@@ -66,4 +69,10 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       }),
     ],
   };
+}
+
+/** The arguments that start the server of a program with subcommands. Without them, it prints its help and exits. */
+function subcommandOf(sources: readonly Source[]): string {
+  const { text = "" } = sources.find(({ text }) => SUBCOMMAND.test(text)) ?? {};
+  return text && ` ${SUBCOMMAND.exec(text)![1]}${PORT_FLAG.test(text) ? " --port={port}" : ""}`;
 }
