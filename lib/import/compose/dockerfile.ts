@@ -66,6 +66,14 @@ export function readDockerfile(text: string, target?: string): Dockerfile {
   return (target ? stages.get(target) : undefined) ?? stage;
 }
 
+/** The last stages of a Dockerfile that ends with one for each processor. Undefined for any other Dockerfile. */
+export function processorStages(text: string): { readonly x64: string; readonly arm64: string } | undefined {
+  const names = [...text.matchAll(/^[ \t]*FROM[ \t].*/gim)].map(([line]) => /\sAS\s+(\S+)/i.exec(line)?.[1] ?? "");
+  const x64 = names.findLast((name) => /amd64|x86.64/.test(name));
+  const arm64 = names.findLast((name) => /arm64|aarch64/.test(name));
+  return x64 && arm64 && [x64, arm64].includes(names.at(-1)!) ? { x64, arm64 } : undefined;
+}
+
 /** The place of a Dockerfile in its project, and the options of its build. */
 export interface DockerfileOptions {
   readonly file: string;

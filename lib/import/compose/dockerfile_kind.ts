@@ -1,8 +1,9 @@
 import { type ProjectFolder, type ProjectKind, type Proposal, setting } from "../proposal/mod.ts";
-import { buildSettings, readDockerfile } from "./dockerfile.ts";
+import { buildSettings, processorStages, readDockerfile } from "./dockerfile.ts";
 import { healthRequest } from "./health_check.ts";
 import { malformed } from "./malformed.ts";
 import { Notes } from "./notes.ts";
+import { readReadmeRun } from "./readme_run.ts";
 import { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 
 /** A lone Dockerfile becomes a service that builds its image at each deploy. */
@@ -14,16 +15,31 @@ export const DOCKERFILE: ProjectKind = {
 };
 
 function propose(project: ProjectFolder, marker: string): Proposal {
-  const { base, ports, volumes, health } = readDockerfile(project.text(marker)!);
+  const text = project.text(marker)!;
+  const stages = processorStages(text);
+  const { base, ports, volumes, health } = readDockerfile(text, stages?.x64);
   if (base === "") throw malformed(marker, "expected a line that begins with FROM");
   const notes = new Notes();
   const server = serverOf(base);
   const check = healthRequest(health);
-  const port = ports.find((one) => one === check?.port) ?? ports.find(isHttpPort) ?? ports[0] ?? check?.port ??
+  const readme = readReadmeRun(project);
+  const declared = ports.find((one) => one === check?.port) ?? ports.find(isHttpPort) ?? ports[0] ?? check?.port ??
     server?.port;
+  const port = declared ?? readme.port;
   const table = server === undefined && isHttpPort(port) ? "cell.http" : "cell.tcp";
   const path = table === "cell.http" && check?.port === port ? check?.path : undefined;
-  const hasData = volumes.length > 0 || server?.openFiles !== undefined;
+  const declaresData = volumes.length > 0 || server?.openFiles !== undefined;
+  const added = declaresData ? undefined : readme;
+  const hasData = declaresData || readme.volumes.length > 0;
+  if (port !== declared) notes.choices.push(`the port is ${port}, as in README.md`);
+  if (hasData !== declaresData) notes.choices.push(`it keeps ${readme.volumes.join(", ")}, as in README.md`);
+  if (stages !== undefined) {
+    notes.mention(
+      marker,
+      `the stage ${stages.x64} runs only on x64. For nodes with arm64, write instead`,
+      `image = "dockerfile:${marker}:${stages.arm64}"`,
+    );
+  }
   if (table === "cell.http") {
     notes.mention(
       undefined,
@@ -57,7 +73,9 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   }
   const settings = [
     ...setting("cell", "name", project.name),
-    ...buildSettings({ file: marker, context: "." }),
+    ...buildSettings({ file: marker, context: ".", target: stages?.x64 }),
+    ...setting("cell", "volumes", added?.volumes),
+    ...added?.env.flatMap(([name, path]) => setting("cell.env", name, path)) ?? [],
     { table },
     ...portSettings(table, port),
     ...setting(table, "health", path),
@@ -65,7 +83,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   ];
   return {
     files: [{ folder: ".", settings }],
-    choices: [`each deploy builds an image from ${marker}`],
+    choices: [`each deploy builds an image from ${marker}`, ...notes.choices],
     todos: notes.todos,
   };
 }

@@ -1,0 +1,57 @@
+import { test } from "bun:test";
+import { join } from "node:path";
+import { eachInFolder } from "../base/testing/mod.ts";
+import { expectParts, type Files, importFiles } from "./testing/import_files.ts";
+
+let root: string;
+eachInFolder((folder) => root = join(folder, "shop"));
+
+const GO = { "go.mod": "module shop", "main.go": 'package main\nhttp.ListenAndServe(os.Getenv("PORT"))' };
+const FOR_DEVELOPMENT = {
+  ...GO,
+  Dockerfile: "FROM golang",
+  "compose.yml": { services: { web: { build: ".", volumes: [".:/src"], command: "air" } } },
+};
+const SUBCOMMAND = 'cobra.Command{\nUse: "serve",\n}\ncmd.Flags().IntP("port", "p", 80, "")\nhttp.ListenAndServe(a)';
+const README = "```\ndocker run -p 5432:5432 -v a:/pg postgres\n```\n```sh\ndocker run -p 80:8088 \\\n" +
+  "  -e DB=/data/a.db -e KEY=hidden -v ./a:/data -v a.ini:/etc/a.ini -v b:/b:ro ann/shop:1\n```";
+
+test.each<[string, Files, string[], string?]>([
+  ["PHP keeps sessions where the sandbox can write, and fills $_ENV", { "index.php": "" }, [
+    "-d session.save_path= -d session.gc_probability=1",
+    "-d variables_order=EGPCS",
+  ]],
+  ["a folder Docker is no second program", { "index.php": "", "Docker/Dockerfile": "FROM php" }, ["!must"]],
+  ["a front end that Go embeds is no second program", {
+    ...GO,
+    "ui/index.html": "",
+    "ui/embed.go": "package ui\n//go:embed dist",
+    "ui/package.json": { scripts: { build: "vite build" }, devDependencies: { vite: "8" } },
+  }, ["!must"]],
+  ["the Procfile replaces a server for development", { ...FOR_DEVELOPMENT, Procfile: "web: bin/shop serve" }, [
+    "--from Procfile",
+  ]],
+  ["that advice does not lead back to the Compose file", FOR_DEVELOPMENT, ["!must"], "go.mod"],
+  ["a Go program serves with a subcommand", { ...GO, "main.go": "package main", "cmd/serve.go": SUBCOMMAND }, [
+    "bin/shop serve --port={port}",
+    "!must",
+  ]],
+  ["a Dockerfile has a last stage for each processor", { Dockerfile: "FROM a AS amd64\nFROM a AS arm64" }, [
+    'image = "dockerfile:Dockerfile:amd64"',
+    "dockerfile:Dockerfile:arm64",
+  ]],
+  ["a later stage chooses the processor", { Dockerfile: "FROM a AS amd64\nFROM a AS arm64\nFROM $TARGETARCH" }, [
+    'image = "dockerfile:Dockerfile"',
+  ]],
+  ["the README has the port and the volume that the Dockerfile lacks", { Dockerfile: "FROM a", "README.md": README }, [
+    "port = 8088",
+    'volumes = ["/data"]',
+    'DB = "/data/a.db"',
+    "[cell.data]",
+    "!hidden",
+  ]],
+  ["the Dockerfile wins over the README", { Dockerfile: "FROM a\nEXPOSE 81\nVOLUME /v", "README.md": README }, [
+    "port = 81",
+    "!/data",
+  ]],
+])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));
