@@ -38,6 +38,9 @@ export function chooseProductionModes({ notes }: Context, services: readonly Ser
       ? [...written.fields()].map(([name, { value }]) => `${name}=${value}`)
       : written.items().map(({ value }) => value);
     for (const [name, { text, at }] of env) {
+      if (name === "DJANGO_SETTINGS_MODULE" && /[._](?:dev|development|local)$/.test(text)) {
+        notes.demand(at, `${service} runs with ${name}=${text}. Name the settings for production in its cell.toml`);
+      }
       const value = productionValue(name, text);
       if (value === undefined) continue;
       if (lines.includes(`${name}=${text}`)) {
