@@ -36,6 +36,23 @@ test.each<[string, Files, string[], string?]>([
     "bin/shop serve --port={port}",
     "!must",
   ]],
+  ["the Go program that is named like its module is the server", {
+    "go.mod": "module example.com/shop",
+    "cmd/convert/main.go": "package main",
+    "cmd/shop/main.go": "package main",
+  }, ["only cmd/shop runs"]],
+  ["Gin reads PORT itself", { ...GO, "main.go": "package main\nr := gin.Default()\nr.Run()" }, ["!must"]],
+  ["the Makefile has the tags of SQLite", {
+    ...GO,
+    "go.mod": "module shop\nrequire github.com/mattn/go-sqlite3 v1",
+    Makefile: "TAGS = sqlite_json sqlite_fts5\nall:\n\tgo build -tags '$(TAGS) sqlite_fts5'",
+  }, ["go build -tags=sqlite_json,sqlite_fts5 -o"]],
+  ["a database above the project cannot be written", { ...GO, "db.go": 'sql.Open("sqlite3", "./../shop.db")' }, [
+    "must db.go:1 This database lies outside",
+  ]],
+  ["Compose names Django's settings for development", {
+    "compose.yml": { services: { web: { image: "a", environment: { DJANGO_SETTINGS_MODULE: "a.settings.dev" } } } },
+  }, ["must compose.yml:1 web runs with DJANGO_SETTINGS_MODULE=a.settings.dev"]],
   ["a Dockerfile has a last stage for each processor", { Dockerfile: "FROM a AS amd64\nFROM a AS arm64" }, [
     'image = "dockerfile:Dockerfile:amd64"',
     "dockerfile:Dockerfile:arm64",

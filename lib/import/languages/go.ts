@@ -2,7 +2,7 @@ import { basename, dirname } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
-import { portTodos, readSources, settingsOf, type Source } from "./sources.ts";
+import { portTodos, readSources, settingsOf, type Source, todoAt } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const LISTENS = /ListenAndServe|http\.Serve|\b(?:gin\.(?:Default|New)|echo\.New|fiber\.New)\(/;
@@ -10,6 +10,10 @@ const ADDRESS_FLAG = /\bflag\.\w+\((?:&[\w.]+, *)?"(addr|address|listen|http|por
 /** Matches the subcommand of Cobra that starts a server, and its flag for the port. */
 const SUBCOMMAND = /\bUse: +"(serve|server)\b/;
 const PORT_FLAG = /Flags\(\)\.\w+\((?:&[\w.]+, *)?"port",/;
+/** Matches a server of Gin without an address, which then reads PORT. */
+const GIN_AT_PORT = /\b(\w+) :?= gin\.(?:Default|New)\(\)[^]*\b\1\.Run\(\)/;
+const DATABASE_ABOVE = /"(?:file:)?(?:\.\/)?\.\.\/[\w./-]+\.(?:db|sqlite3?)["?]/;
+const SQLITE_TAG = /\b(?:sqlite_(?:fts5|json1?|foreign_keys|math_functions)|fts5)\b/g;
 const BINARIES = `${BUILD_FOLDER}/bin`;
 
 /** Projects with a `go.mod`. */
@@ -24,12 +28,13 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const folders = [...new Set(mains.map(({ path }) => dirname(path)))];
   const textOf = (folder: string): string =>
     mains.filter(({ path }) => dirname(path) === folder).map(({ text }) => text).join("\n");
-  const main = folders.find((folder) => /\b(?:server|api|web)$/.test(folder)) ??
-    folders.find((folder) => LISTENS.test(textOf(folder))) ?? folders[0];
-  if (main === undefined) return undefined;
   const goMod = project.text("go.mod")!;
   const module = /^module\s+"?([^\s"]+)/m.exec(goMod)?.[1]?.replace(/\/v\d+$/, "") ?? project.name;
   const nameOf = (folder: string): string => basename(folder === "." ? module : folder);
+  const main = folders.find((folder) => /\b(?:server|api|web)$/.test(folder)) ??
+    folders.find((folder) => LISTENS.test(textOf(folder))) ??
+    folders.find((folder) => nameOf(folder) === nameOf(".")) ?? folders[0];
+  if (main === undefined) return undefined;
   const [, flag, hasHost] = ADDRESS_FLAG.exec(textOf(main)) ?? [];
   const option = flag === undefined ? "" : ` -${flag}=${flag === "port" && !hasHost ? "" : "{host}:"}{port}`;
   const line = mapSteps(
@@ -41,10 +46,14 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       }),
   );
   const needsC = goMod.includes("mattn/go-sqlite3");
+  // Without its tags, go-sqlite3 compiles and then fails at the first query that needs such a feature.
+  const makefile = project.text("Makefile") ?? project.text("makefile") ?? "";
+  const tags = when(needsC, ...new Set(makefile.match(SQLITE_TAG)));
+  const build = ["go", "build", ...when(tags.length > 0, `-tags=${tags.join()}`)];
   const target = given !== undefined ? "./..." : main === "." ? main : `./${main}`;
   return {
     title: `A Go program, built from ${target}`,
-    build: [["env", "GOARCH={goarch}", ...when(needsC, "CGO_ENABLED=1"), "go", "build", "-o", `${BINARIES}/`, target]],
+    build: [["env", "GOARCH={goarch}", ...when(needsC, "CGO_ENABLED=1"), ...build, "-o", `${BINARIES}/`, target]],
     command: commandOf(line),
     files: [BINARIES],
     exclude: ["vendor", "node_modules"].filter((name) => project.hasFolder(name)),
@@ -54,9 +63,14 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     http: sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
     todos: [
       ...when(
-        flag === undefined && !line.includes("{port}"),
+        flag === undefined && !line.includes("{port}") && !sources.some(({ text }) => GIN_AT_PORT.test(text)),
         ...portTodos(sources, LISTENS, 'os.Getenv("HOST") + ":" + os.Getenv("PORT")'),
       ),
+      ...todoAt(sources, DATABASE_ABOVE, {
+        text:
+          "This database lies outside the service's folder, where a node lets it write nothing. Remove the ../ from its path.",
+        isEssential: true,
+      }),
       ...when(given === undefined && folders.length > 1, {
         text: `Of the programs ${
           folders.join(", ")
