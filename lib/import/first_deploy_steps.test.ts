@@ -71,4 +71,32 @@ test.each<[string, Files, string[], string?]>([
     "port = 81",
     "!/data",
   ]],
+  ["a Dockerfile in a folder copies from the top", {
+    "deploy/Containerfile": "FROM rust\nCOPY ./backend/Cargo.* ./",
+    "deploy/compose.yaml": "services:\n  a:\n    image: ann/shop\n    ports:\n      - 80:4567\n      # - 81:81\n" +
+      "    environment:\n      - DB=/data/a.db\n      - KEY=hidden\n    volumes:\n      - a:/data\n",
+    "backend/Cargo.toml": '[package]\nname = "shop"',
+    "backend/src/main.rs": "",
+  }, [
+    'image = "dockerfile:deploy/Containerfile"',
+    'build_context = "."',
+    "port = 4567",
+    'volumes = ["/data"]',
+    'DB = "/data/a.db"',
+    "!hidden",
+    "!must",
+  ]],
+  ["a Procfile runs in such an image", {
+    "docker/Dockerfile": "FROM ruby\nCOPY . .",
+    Gemfile: "",
+    Procfile: "web: puma",
+  }, [
+    'image = "dockerfile:docker/Dockerfile"',
+    'build_context = "."',
+  ]],
+  ["such a Dockerfile is no second program", { ...GO, "etc/dockerfile": "FROM golang\nCOPY . ." }, [
+    "go build",
+    "!must",
+  ]],
+  ["a Dockerfile that copies its own folder is one", { ...GO, "mail/Dockerfile": "FROM a\nCOPY . ." }, ["must mail"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

@@ -263,6 +263,7 @@ test("an import can be repeated, and writes nothing if a file differs or cannot 
 
 test.each<[Files, string]>([
   [{ "api/go.mod": "" }, "Import a folder below it: api"],
+  [{ "docker/Dockerfile": "FROM a\nCOPY a.ini /", "docker/a.ini": "" }, "Import a folder below it: docker"],
   [{ "package.json": { scripts: { start: 1 }, dependencies: null } }, "found package.json, but no start script"],
   [{ "package.json": "{" }, "reading package.json"],
   [{ ...DJANGO, "pyproject.toml": "[" }, "reading pyproject.toml"],

@@ -1,7 +1,7 @@
 /** Names the programs, services and packages of a project that its import does not deploy. */
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { CellError, nameList, shellText, tolerating } from "../base/mod.ts";
-import { COMPOSE, DOCKERFILE, surveyCompose } from "./compose/mod.ts";
+import { COMPOSE, copiesFromTop, DOCKERFILE, DOCKERFILE_NAMES, surveyCompose } from "./compose/mod.ts";
 import { MKDOCS_KIND, PROCFILE, workspaceOf } from "./languages/mod.ts";
 import { type Import, ProjectFolder, type ProjectKind, type Todo } from "./proposal/mod.ts";
 
@@ -54,6 +54,7 @@ export function omissionTodos(project: ProjectFolder, found: Import, kinds: read
 function programsIn(project: ProjectFolder, kinds: readonly ProjectKind[]): string[] {
   const files = kinds.filter(({ name }) => name !== PROCFILE.name).flatMap((kind) => {
     const file = kind.markers.find((name) => project.hasFile(name));
+    if (kind === DOCKERFILE && kind.yields!(project)) return [];
     return file && tolerating(CellError, () => kind.propose(project, file) ?? false) !== false ? file : [];
   });
   return [...new Set(files)];
@@ -138,7 +139,8 @@ function leftOutBelow(
     workspace?.usedBy(join(project.path, folder)) ?? []
   );
   const isUsed = (folder: string): boolean =>
-    isNamed(folder) || isEmbedded(project, folder) || needed.some(({ path }) => path === join(project.path, folder));
+    isNamed(folder) || isEmbedded(project, folder) || isPackaging(project, folder, kinds) ||
+    needed.some(({ path }) => path === join(project.path, folder));
   const programs = [".", ...GROUPS].flatMap((group) =>
     project.list(group).filter((name) => !AUXILIARY.test(name)).map((name) => join(group, name))
   ).filter((folder) => !members.includes(folder) && markersOf(project, folder, kinds).length > 0 && !isUsed(folder))
@@ -158,6 +160,13 @@ function leftOutBelow(
       isEssential: true,
     })),
   ];
+}
+
+/** Whether a folder has no program of its own, but only a Dockerfile for the project above it. */
+function isPackaging(project: ProjectFolder, folder: string, kinds: readonly ProjectKind[]): boolean {
+  const markers = markersOf(project, folder, kinds);
+  return markers.length > 0 &&
+    markers.every((name) => DOCKERFILE_NAMES.includes(basename(name)) && copiesFromTop(project, join(folder, name)));
 }
 
 /** Whether the Go program at the top has the files of a folder in its binary. */

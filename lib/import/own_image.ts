@@ -1,5 +1,5 @@
 /** Completes the services that run the image of a project's Dockerfile, with what the project's other files tell. */
-import { DOCKERFILE, withPasswordVariables } from "./compose/mod.ts";
+import { ownDockerfile, withPasswordVariables } from "./compose/mod.ts";
 import { commandOf, commandSecretTodos } from "./languages/mod.ts";
 import { migrationInImage } from "./migrations/mod.ts";
 import { flyVariables, readFlyConfig } from "./platforms/mod.ts";
@@ -14,7 +14,7 @@ export function withOwnImage(project: ProjectFolder, proposal: Proposal, from: s
   const host = images.find(({ settings }) => settings.some(({ table }) => table === "cell.http")) ?? images[0];
   if (host === undefined) return proposal;
   const name = String(valueOf(host, "name"));
-  const file = /(?:docker|container)file/i.test(from) ? from : DOCKERFILE.markers.find((one) => project.hasFile(one))!;
+  const file = /(?:docker|container)file/i.test(from) ? from : ownDockerfile(project)!;
   const line = readFlyConfig(project)?.releaseCommand;
   const isSet = valueOf(host, "before_release") !== undefined;
   const { commands: [release], secrets } = withPasswordVariables([line && !isSet ? commandOf(line) : undefined]);

@@ -1,16 +1,19 @@
+import { dirname } from "node:path";
 import { type ProjectFolder, type ProjectKind, type Proposal, setting } from "../proposal/mod.ts";
 import { buildSettings, processorStages, readDockerfile } from "./dockerfile.ts";
 import { healthRequest } from "./health_check.ts";
 import { malformed } from "./malformed.ts";
 import { Notes } from "./notes.ts";
+import { DOCKERFILE_PATHS, ownDockerfile } from "./own_dockerfile.ts";
 import { readReadmeRun } from "./readme_run.ts";
 import { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 
 /** A lone Dockerfile becomes a service that builds its image at each deploy. */
 export const DOCKERFILE: ProjectKind = {
   name: "dockerfile",
-  markers: ["Dockerfile", "dockerfile", "Containerfile"],
+  markers: DOCKERFILE_PATHS,
   otherNames: /^(?:Docker|Container)file\b|\.Dockerfile$/i,
+  yields: (project) => ownDockerfile(project) !== DOCKERFILE_PATHS.find((file) => project.hasFile(file)),
   propose,
 };
 
@@ -22,7 +25,7 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   const notes = new Notes();
   const server = serverOf(base);
   const check = healthRequest(health);
-  const readme = readReadmeRun(project);
+  const readme = readReadmeRun(project, dirname(marker));
   const declared = ports.find((one) => one === check?.port) ?? ports.find(isHttpPort) ?? ports[0] ?? check?.port ??
     server?.port;
   const port = declared ?? readme.port;
@@ -31,8 +34,8 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   const declaresData = volumes.length > 0 || server?.openFiles !== undefined;
   const added = declaresData ? undefined : readme;
   const hasData = declaresData || readme.volumes.length > 0;
-  if (port !== declared) notes.choices.push(`the port is ${port}, as in README.md`);
-  if (hasData !== declaresData) notes.choices.push(`it keeps ${readme.volumes.join(", ")}, as in README.md`);
+  if (port !== declared) notes.choices.push(`the port is ${port}, as in ${readme.file}`);
+  if (hasData !== declaresData) notes.choices.push(`it keeps ${readme.volumes.join(", ")}, as in ${readme.file}`);
   if (stages !== undefined) {
     notes.mention(
       marker,

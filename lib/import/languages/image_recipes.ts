@@ -1,4 +1,11 @@
-import { buildSettings, DOCKERFILE, isHttpPort, readDockerfile, withPasswordVariables } from "../compose/mod.ts";
+import {
+  buildSettings,
+  DOCKERFILE,
+  isHttpPort,
+  ownDockerfile,
+  readDockerfile,
+  withPasswordVariables,
+} from "../compose/mod.ts";
 import { type ProjectFolder, type Proposal, setting } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { type Recipe, when } from "./recipe.ts";
@@ -12,12 +19,12 @@ export function imageRecipes(
   project: ProjectFolder,
   lines: ReadonlyMap<string, string>,
 ): Map<string, Recipe> | undefined {
-  const file = DOCKERFILE.markers.find((name) => project.hasFile(name));
+  const file = ownDockerfile(project);
   if (file === undefined) return undefined;
   const { ports, volumes } = readDockerfile(project.text(file)!);
   const recipe: Recipe = {
     title: `The image of ${file}`,
-    image: buildSettings({ file }),
+    image: buildSettings({ file, context: "." }),
     http: { port: ports.find(isHttpPort) },
     data: volumes,
     todos: when(volumes.length === 0, {
@@ -32,7 +39,7 @@ export function imageRecipes(
 
 /** Imports the Dockerfile as if it stood alone, and adds a release command. Returns undefined without a Dockerfile. */
 export function imageWithRelease(project: ProjectFolder, line: string): Proposal | undefined {
-  const file = DOCKERFILE.markers.find((name) => project.hasFile(name));
+  const file = ownDockerfile(project);
   if (file === undefined) return undefined;
   const proposal = DOCKERFILE.propose(project, file)!;
   const { commands: [command], secrets } = withPasswordVariables([commandOf(line)]);

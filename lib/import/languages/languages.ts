@@ -1,4 +1,4 @@
-import { DOCKERFILE } from "../compose/mod.ts";
+import { DOCKERFILE_NAMES } from "../compose/mod.ts";
 import type { ProjectFolder, ProjectKind, Todo } from "../proposal/mod.ts";
 import { CARGO } from "./cargo.ts";
 import { withCommandData } from "./command_data.ts";
@@ -37,7 +37,7 @@ function kindOf(language: Language): ProjectKind {
 }
 
 function isBuiltInImage(project: ProjectFolder, { imageBuild }: Language): boolean {
-  return DOCKERFILE.markers.some((name) => imageBuild?.test(project.text(name) ?? ""));
+  return DOCKERFILE_NAMES.some((name) => imageBuild?.test(project.text(name) ?? ""));
 }
 
 /** The recipe for a line of a Procfile, or for an empty one for the project's server. Undefined for an unknown language. */
