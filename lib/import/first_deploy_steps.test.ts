@@ -48,7 +48,7 @@ test.each<[string, Files, string[], string?]>([
     Makefile: "TAGS = sqlite_json sqlite_fts5\nall:\n\tgo build -tags '$(TAGS) sqlite_fts5'",
   }, ["go build -tags=sqlite_json,sqlite_fts5 -o"]],
   ["a database above the project cannot be written", { ...GO, "db.go": 'sql.Open("sqlite3", "./../shop.db")' }, [
-    "must db.go:1 This database lies outside",
+    "must db.go:1 ./../shop.db lies outside",
   ]],
   ["Compose names Django's settings for development", {
     "compose.yml": { services: { web: { image: "a", environment: { DJANGO_SETTINGS_MODULE: "a.settings.dev" } } } },
@@ -99,4 +99,23 @@ test.each<[string, Files, string[], string?]>([
     "!must",
   ]],
   ["a Dockerfile that copies its own folder is one", { ...GO, "mail/Dockerfile": "FROM a\nCOPY . ." }, ["must mail"]],
+  ["a variable replaces an absolute database", {
+    "Cargo.toml": '[package]\nname = "shop"',
+    "src/main.rs": 'if let Ok(url) = var("SHOP_DB_URL") { return url; }\nopen("/data/a.sqlite")',
+  }, ["must src/main.rs:2 /data/a.sqlite lies outside", 'SHOP_DB_URL = "a.sqlite"']],
+  ["the new value keeps the scheme of a URL", {
+    "requirements.txt": "flask",
+    "app.py": 'app = Flask(__name__)\nos.getenv("DATABASE_URL", "sqlite:////var/lib/a.db")',
+  }, ['DATABASE_URL = "sqlite:///a.db"']],
+  ["a program makes an absolute folder", { ...GO, "a.go": 'os.MkdirAll("/data/files", 0700)' }, [
+    "must a.go:1 /data/files lies outside",
+  ]],
+  ["a route, a joined path and a relative URL lie inside", {
+    "package.json": { scripts: { start: "node a.js" } },
+    "a.js": 'get("/data")\nopen(dir + "/data/a.db")\nopen(join(dir, "../a.db"))\nopen("sqlite:///data/a.db")',
+  }, ["!lies outside"]],
+  ["an image's command writes to /data", { Dockerfile: 'FROM a\nCMD ["-db", "/data/a.db"]' }, [
+    '\nvolumes = ["/data"]',
+  ]],
+  ["an image ships /data", { Dockerfile: 'FROM a\nCOPY a /data\nCMD ["/data/a"]' }, ["it has no VOLUME"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

@@ -8,6 +8,9 @@ import { DOCKERFILE_PATHS, ownDockerfile } from "./own_dockerfile.ts";
 import { readReadmeRun } from "./readme_run.ts";
 import { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 
+const NAMES_DATA = /^[ \t]*(?:CMD|ENTRYPOINT|ENV)\b.*["\s=:]\/data(?![\w.-])/im;
+const FILLS_DATA = /^[ \t]*(?:COPY|ADD|WORKDIR)\b.*["\s]\/data(?![\w.-])/im;
+
 /** A lone Dockerfile becomes a service that builds its image at each deploy. */
 export const DOCKERFILE: ProjectKind = {
   name: "dockerfile",
@@ -31,11 +34,14 @@ function propose(project: ProjectFolder, marker: string): Proposal {
   const port = declared ?? readme.port;
   const table = server === undefined && isHttpPort(port) ? "cell.http" : "cell.tcp";
   const path = table === "cell.http" && check?.port === port ? check?.path : undefined;
+  // A volume would hide the files that the build puts there.
+  const writesData = NAMES_DATA.test(text) && !FILLS_DATA.test(text);
+  const kept = readme.volumes.length === 0 && writesData ? { file: marker, volumes: ["/data"], env: [] } : readme;
   const declaresData = volumes.length > 0 || server?.openFiles !== undefined;
-  const added = declaresData ? undefined : readme;
-  const hasData = declaresData || readme.volumes.length > 0;
+  const added = declaresData ? undefined : kept;
+  const hasData = declaresData || kept.volumes.length > 0;
   if (port !== declared) notes.choices.push(`the port is ${port}, as in ${readme.file}`);
-  if (hasData !== declaresData) notes.choices.push(`it keeps ${readme.volumes.join(", ")}, as in ${readme.file}`);
+  if (hasData !== declaresData) notes.choices.push(`it keeps ${kept.volumes.join(", ")}, as in ${kept.file}`);
   if (stages !== undefined) {
     notes.mention(
       marker,

@@ -3,6 +3,7 @@ import { attempting } from "../../base/mod.ts";
 import { parseToml, type TomlTable, valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
+import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, settingsOf } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
@@ -45,6 +46,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   );
   const others = binaries.filter((one) => one !== main).map(({ name }) => name);
   const options = [...when(project.hasFile("Cargo.lock"), "--locked"), "--force", "--no-track", "--root", BUILD_FOLDER];
+  const withSettings = [...sources, ...settingsOf(project)];
   return {
     title: `A Rust program, built from ${join(main.folder, "Cargo.toml")}`,
     build: [[
@@ -58,13 +60,14 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       : commandOf(line),
     files: [program],
     exclude: ["target"],
-    data: writtenPaths(project, [...sources, ...settingsOf(project)]),
+    data: writtenPaths(project, withSettings),
     http: WEB_CRATE.test(main.manifest) || sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
     todos: [
       ...when(
         !isRocket && !line?.includes("{port}"),
         ...portTodos(sources, LISTENS, 'format!("127.0.0.1:{}", std::env::var("PORT").unwrap())', FIXED_PORT),
       ),
+      ...outsideDataTodos(withSettings),
       ...when(given === undefined && others.length > 0, {
         text: `Only ${main.name} is deployed, and none of ${
           others.join(", ")

@@ -1,8 +1,9 @@
 import { basename, dirname } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
+import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
-import { portTodos, readSources, settingsOf, type Source, todoAt } from "./sources.ts";
+import { portTodos, readSources, settingsOf, type Source } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const LISTENS = /ListenAndServe|http\.Serve|\b(?:gin\.(?:Default|New)|echo\.New|fiber\.New)\(/;
@@ -12,7 +13,6 @@ const SUBCOMMAND = /\bUse: +"(serve|server)\b/;
 const PORT_FLAG = /Flags\(\)\.\w+\((?:&[\w.]+, *)?"port",/;
 /** Matches a server of Gin without an address, which then reads PORT. */
 const GIN_AT_PORT = /\b(\w+) :?= gin\.(?:Default|New)\(\)[^]*\b\1\.Run\(\)/;
-const DATABASE_ABOVE = /"(?:file:)?(?:\.\/)?\.\.\/[\w./-]+\.(?:db|sqlite3?)["?]/;
 const SQLITE_TAG = /\b(?:sqlite_(?:fts5|json1?|foreign_keys|math_functions)|fts5)\b/g;
 const BINARIES = `${BUILD_FOLDER}/bin`;
 
@@ -51,13 +51,14 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const tags = when(needsC, ...new Set(makefile.match(SQLITE_TAG)));
   const build = ["go", "build", ...when(tags.length > 0, `-tags=${tags.join()}`)];
   const target = given !== undefined ? "./..." : main === "." ? main : `./${main}`;
+  const withSettings = [...sources, ...settingsOf(project)];
   return {
     title: `A Go program, built from ${target}`,
     build: [["env", "GOARCH={goarch}", ...when(needsC, "CGO_ENABLED=1"), ...build, "-o", `${BINARIES}/`, target]],
     command: commandOf(line),
     files: [BINARIES],
     exclude: ["vendor", "node_modules"].filter((name) => project.hasFolder(name)),
-    data: writtenPaths(project, [...sources, ...settingsOf(project)]),
+    data: writtenPaths(project, withSettings),
     // Such a program refuses to start with an old schema.
     env: sources.some(({ text }) => text.includes('"RUN_MIGRATIONS"')) ? { RUN_MIGRATIONS: "1" } : {},
     http: sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
@@ -66,11 +67,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
         flag === undefined && !line.includes("{port}") && !sources.some(({ text }) => GIN_AT_PORT.test(text)),
         ...portTodos(sources, LISTENS, 'os.Getenv("HOST") + ":" + os.Getenv("PORT")'),
       ),
-      ...todoAt(sources, DATABASE_ABOVE, {
-        text:
-          "This database lies outside the service's folder, where a node lets it write nothing. Remove the ../ from its path.",
-        isEssential: true,
-      }),
+      ...outsideDataTodos(withSettings),
       ...when(given === undefined && folders.length > 1, {
         text: `Of the programs ${
           folders.join(", ")

@@ -2,6 +2,7 @@ import { basename, dirname, join } from "node:path";
 import { shellText } from "../../base/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
+import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Command, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, type Source } from "./sources.ts";
 
@@ -106,6 +107,7 @@ function recipe(
     exclude: [...new Set([output, join(module.folder, output)]), join(module.folder, "src")],
     data: databaseFiles(project, module),
     todos: [
+      ...outsideDataTodos(module.sources),
       ...when(
         properties === undefined,
         ...portTodos(module.sources, LISTENS, 'Integer.parseInt(System.getenv("PORT"))', FIXED_PORT),

@@ -5,6 +5,7 @@ import { commandOf, mapSteps } from "./command_line.ts";
 import { withAssignedAddress } from "./listen_address.ts";
 import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";
 import { NpmProject } from "./npm_project.ts";
+import { outsideDataTodos } from "./outside_data.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
 import { fixedPortTodos, readSources, type Source } from "./sources.ts";
 import { versionTodos } from "./wanted_version.ts";
@@ -50,6 +51,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     ...found.command && { env: { NODE_ENV: "production", ...found.env } },
     todos: [
       ...found.todos ?? [],
+      ...found.command ? outsideDataTodos(sources) : [],
       ...when(
         found.command && !found.entry,
         ...versionTodos(project, "node", { at: "package.json", version: npm.nodeVersions }),

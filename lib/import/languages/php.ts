@@ -3,10 +3,11 @@ import { orElse } from "../../base/mod.ts";
 import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
+import { outsideDataTodos } from "./outside_data.ts";
 import { literalPattern, readAccessRules } from "./php_access.ts";
 import { type AccessRule, ROUTER_FILE, routerScript } from "./php_router.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
-import { readSources } from "./sources.ts";
+import { readSources, type Source } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const INDEX_FILES = ["public/index.php", "web/index.php", "public_html/index.php", "index.php"];
@@ -36,7 +37,8 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   const rules = readAccessRules(project, root);
   const hasComposer = project.hasFile("composer.json");
   const isLaravel = project.hasFile("artisan");
-  const data = isLaravel ? ["storage/", "database/database.sqlite"] : dataPaths(project, rules.closed);
+  const sources = isLaravel ? [] : readSources(project, /\.php$/);
+  const data = isLaravel ? ["storage/", "database/database.sqlite"] : dataPaths(project, sources, rules.closed);
   const served = data.filter((path) => !path.endsWith("/") && (root === "." || path.startsWith(`${root}/`)));
   const guards = [...rules.rules, ...served.map((path) => closingRule(relative(root, path)))];
   const isGuarded = guards.some(({ isOpen }) => !isOpen);
@@ -67,6 +69,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
     env: { PHP_CLI_SERVER_WORKERS: "4" },
     http: { isClosed: unapplied.length > 0 },
     todos: [
+      ...outsideDataTodos(sources),
       ...unapplied.map((why) => ({
         text: `The site is closed until you set the secret SITE_PASSWORD, because ${why}. ` +
           "Remove password from cell.toml when that is harmless, or use an image with Apache.",
@@ -91,9 +94,9 @@ function closingRule(path: string): AccessRule {
 }
 
 /** The paths that the sources write, and the `closed` folders that hold the site's data. */
-function dataPaths(project: ProjectFolder, closed: readonly string[]): string[] {
+function dataPaths(project: ProjectFolder, sources: readonly Source[], closed: readonly string[]): string[] {
   const folders = closed.filter((folder) => isDataFolder(project, folder)).map((folder) => `${folder}/`);
-  return [...new Set([...writtenPaths(project, readSources(project, /\.php$/)), ...folders])];
+  return [...new Set([...writtenPaths(project, sources), ...folders])];
 }
 
 /** No later deploy changes a writable folder, so it must hold neither code nor a library's files. */

@@ -2,6 +2,7 @@ import { dirname, join } from "node:path";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { NpmProject } from "./npm_project.ts";
+import { outsideDataTodos } from "./outside_data.ts";
 import { PACKAGES_FOLDER, PythonPackages, REQUIREMENTS_FILES } from "./python_packages.ts";
 import { findServer } from "./python_servers.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
@@ -66,6 +67,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       ...packages.todos(),
       ...install.todos ?? [],
       ...server?.todos ?? [],
+      ...outsideDataTodos(sources),
       ...fixedPortTodos(sources.filter(({ path }) => line.endsWith(` ${path}`)), /\.run\(/, 'int(os.environ["PORT"])'),
     ],
   };
