@@ -118,4 +118,33 @@ test.each<[string, Files, string[], string?]>([
     '\nvolumes = ["/data"]',
   ]],
   ["an image ships /data", { Dockerfile: 'FROM a\nCOPY a /data\nCMD ["/data/a"]' }, ["it has no VOLUME"]],
+  ["Go embeds a folder that the build script names", {
+    ...GO,
+    "web/embed.go": "package web\n//go:embed static/*",
+    "package.json": { scripts: { build: "node build.js" } },
+    "build.js": 'build({ outdir: "web/static" })',
+  }, ["npm install", "npm run build", "!Nothing runs"]],
+  ["Go embeds the output of a front end in a folder", {
+    ...GO,
+    "embed.go": "package main\n//go:embed all:ui/dist",
+    "ui/package.json": { scripts: { build: "vite build" } },
+    "ui/pnpm-lock.yaml": "",
+  }, ["cd ./ui && pnpm install && pnpm run build", "ui/node_modules"]],
+  ["Go embeds other files than the build's", {
+    ...GO,
+    "embed.go": "package main\n//go:embed sql/*.sql",
+    "package.json": { scripts: { build: "vitepress build" } },
+  }, ["!npm install", "Nothing runs"]],
+  ["Rust embeds a front end", {
+    "Cargo.toml": '[package]\nname = "shop"',
+    "src/main.rs": 'include_dir!("$CARGO_MANIFEST_DIR/ui/dist")',
+    "ui/package.json": { scripts: { build: "vite build" } },
+  }, ["cd ./ui && npm install && npm run build"]],
+  ["a committed front end needs no build", {
+    ...GO,
+    "embed.go": "package main\n//go:embed ui/dist",
+    "ui/package.json": { scripts: { build: "vite build" } },
+    "ui/dist/a.js": "",
+    ".git/index": "\0\x0cui/dist/a.js\0",
+  }, ["!npm"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

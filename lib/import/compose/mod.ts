@@ -23,6 +23,7 @@
  * names of the variables that held the passwords.
  */
 export { withPasswordVariables } from "./command_secrets.ts";
+export { isCommitted } from "./committed_files.ts";
 export { COMPOSE, composeBeside, isComposeImport, isImportBeside } from "./compose_kind.ts";
 export { buildSettings, readDockerfile } from "./dockerfile.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";

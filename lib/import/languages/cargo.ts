@@ -3,6 +3,7 @@ import { attempting } from "../../base/mod.ts";
 import { parseToml, type TomlTable, valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
+import { embeddedAssets } from "./embedded_assets.ts";
 import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, settingsOf } from "./sources.ts";
@@ -11,6 +12,8 @@ import { writtenPaths } from "./written_paths.ts";
 const WEB_CRATE = /^(?:\[dependencies\.)?(?:axum|actix-web|rocket|warp|hyper|poem|salvo|tide|tiny_http|loco-rs)\b/m;
 const LISTENS = /TcpListener::bind|Server::(?:bind|http|new)|\.bind\(|SocketAddr::from|warp::serve/;
 const FIXED_PORT = /"(?:localhost|[\d.]+):\d{2,5}"|(?:\]|"),\s*\d{4,5}\)/;
+/** Matches the folder of rust-embed or include_dir, which counts from the package. */
+const EMBEDDED = /(?:#\[folder *= *|include_dir!\()"(?:\$CARGO_MANIFEST_DIR\/)?([^"$]+)"/g;
 const BINARIES = `${BUILD_FOLDER}/bin`;
 
 /** A program that Cargo builds. */
@@ -47,9 +50,13 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const others = binaries.filter((one) => one !== main).map(({ name }) => name);
   const options = [...when(project.hasFile("Cargo.lock"), "--locked"), "--force", "--no-track", "--root", BUILD_FOLDER];
   const withSettings = [...sources, ...settingsOf(project)];
+  const embedded = sources.flatMap(({ text }) =>
+    [...text.matchAll(EMBEDDED)].map(([, path]) => join(main.folder, path!))
+  );
+  const assets = embeddedAssets(project, embedded);
   return {
     title: `A Rust program, built from ${join(main.folder, "Cargo.toml")}`,
-    build: [[
+    build: [...assets.build, [
       ...["env", "NODE_PLATFORM={platform}", ...when(project.hasFolder(".sqlx"), "SQLX_OFFLINE=true")],
       ...["cargo", "install", "--path", main.folder, "--bin", main.name, ...options],
     ]],
@@ -59,7 +66,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       ? [...when(isRocket, "env", "ROCKET_ADDRESS={host}", "ROCKET_PORT={port}"), program]
       : commandOf(line),
     files: [program],
-    exclude: ["target"],
+    exclude: ["target", ...assets.exclude],
     data: writtenPaths(project, withSettings),
     http: WEB_CRATE.test(main.manifest) || sources.some(({ text }) => LISTENS.test(text)) ? {} : undefined,
     todos: [

@@ -1,6 +1,8 @@
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { CellError, tolerating } from "../../base/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
+import { embeddedAssets } from "./embedded_assets.ts";
 import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, settingsOf, type Source } from "./sources.ts";
@@ -52,12 +54,21 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
   const build = ["go", "build", ...when(tags.length > 0, `-tags=${tags.join()}`)];
   const target = given !== undefined ? "./..." : main === "." ? main : `./${main}`;
   const withSettings = [...sources, ...settingsOf(project)];
+  const assets = embeddedAssets(project, sources.flatMap(({ path }) => embeddedPaths(project, path)));
   return {
     title: `A Go program, built from ${target}`,
-    build: [["env", "GOARCH={goarch}", ...when(needsC, "CGO_ENABLED=1"), ...build, "-o", `${BINARIES}/`, target]],
+    build: [...assets.build, [
+      "env",
+      "GOARCH={goarch}",
+      ...when(needsC, "CGO_ENABLED=1"),
+      ...build,
+      "-o",
+      `${BINARIES}/`,
+      target,
+    ]],
     command: commandOf(line),
     files: [BINARIES],
-    exclude: ["vendor", "node_modules"].filter((name) => project.hasFolder(name)),
+    exclude: [...new Set([...["vendor", "node_modules"].filter((name) => project.hasFolder(name)), ...assets.exclude])],
     data: writtenPaths(project, withSettings),
     // Such a program refuses to start with an old schema.
     env: sources.some(({ text }) => text.includes('"RUN_MIGRATIONS"')) ? { RUN_MIGRATIONS: "1" } : {},
@@ -80,6 +91,13 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       }),
     ],
   };
+}
+
+/** The patterns of a file's `//go:embed` lines, relative to the project. A `Source` has lost those with its comments. */
+function embeddedPaths(project: ProjectFolder, file: string): string[] {
+  const text = tolerating(CellError, () => project.text(file)) ?? "";
+  return [...text.matchAll(/^[ \t]*\/\/go:embed +(.*)/gm)].flatMap(([, patterns]) => patterns!.match(/[^\s"`]+/g) ?? [])
+    .map((pattern) => join(dirname(file), pattern.replace(/^all:/, "")));
 }
 
 /** The arguments that start the server of a program with subcommands. Without them, it prints its help and exits. */
