@@ -147,4 +147,25 @@ test.each<[string, Files, string[], string?]>([
     "ui/dist/a.js": "",
     ".git/index": "\0\x0cui/dist/a.js\0",
   }, ["!npm"]],
+  ["a PHP site has no index.php at its top", {
+    "composer.json": { config: { "vendor-dir": "lib/vendor" } },
+    "shop-loader.php": "",
+    "admin/index.php": "",
+    "user/config-sample.php": "",
+  }, [
+    "-t . cell-router.php",
+    "= '/shop-loader.php';",
+    'files = ["lib/vendor"]',
+    "must user/config-sample.php Copy this sample to user/config.php",
+    "open /admin/",
+    "!is not deployed",
+  ]],
+  [".htaccess names the script for paths without a file", {
+    "go.php": "",
+    "router.php": "",
+    "admin/index.php": "",
+    ".htaccess": "RewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule ^.*$ /go.php [L]",
+  }, ["= '/go.php';"]],
+  ["a PHP site lies in www", { "www/index.php": "", "lib/a.php": "" }, ["-t www", "!must"]],
+  ["its Dockerfile wins", { "www/index.php": "", Dockerfile: "FROM php\nCOPY www ." }, ["dockerfile:Dockerfile"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

@@ -265,6 +265,7 @@ test.each<[Files, string]>([
   [{ "api/go.mod": "" }, "Import a folder below it: api"],
   [{ "docker/Dockerfile": "FROM a\nCOPY a.ini /", "docker/a.ini": "" }, "Import a folder below it: docker"],
   [{ "package.json": { scripts: { start: 1 }, dependencies: null } }, "found package.json, but no start script"],
+  [{ "composer.json": {}, "rector.php": "", "src/index.php": "" }, "found composer.json, but no start script"],
   [{ "package.json": "{" }, "reading package.json"],
   [{ ...DJANGO, "pyproject.toml": "[" }, "reading pyproject.toml"],
   [{ Procfile: "web: a\nworker" }, "Procfile:2: expected NAME: COMMAND"],

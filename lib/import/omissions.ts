@@ -138,8 +138,9 @@ function leftOutBelow(
   const needed = [".", ...members.filter(isNamed)].flatMap((folder) =>
     workspace?.usedBy(join(project.path, folder)) ?? []
   );
+  const isServed = (folder: string): boolean => /"-t","\."/.test(scripts) && project.hasFile(join(folder, "index.php"));
   const isUsed = (folder: string): boolean =>
-    isNamed(folder) || isEmbedded(project, folder) || isPackaging(project, folder, kinds) ||
+    isNamed(folder) || isServed(folder) || isEmbedded(project, folder) || isPackaging(project, folder, kinds) ||
     needed.some(({ path }) => path === join(project.path, folder));
   const programs = [".", ...GROUPS].flatMap((group) =>
     project.list(group).filter((name) => !AUXILIARY.test(name)).map((name) => join(group, name))

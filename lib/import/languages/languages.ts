@@ -5,7 +5,7 @@ import { withCommandData } from "./command_data.ts";
 import { GO } from "./go.ts";
 import { GRADLE, MAVEN } from "./java.ts";
 import { NODE } from "./node.ts";
-import { PHP } from "./php.ts";
+import { OTHER_PHP, PHP } from "./php.ts";
 import { PYTHON } from "./python.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
 import { serviceProposal } from "./service_proposal.ts";
@@ -16,7 +16,7 @@ import { WORKSPACE } from "./workspace_kind.ts";
 const LANGUAGES: readonly Language[] = [PYTHON, GO, PHP, MAVEN, GRADLE, CARGO, HUGO, NODE];
 
 /** A kind for each language, whose project becomes one service. A workspace has several. */
-export const LANGUAGE_KINDS: readonly ProjectKind[] = LANGUAGES.flatMap((language) => [
+export const LANGUAGE_KINDS: readonly ProjectKind[] = [...LANGUAGES, OTHER_PHP].flatMap((language) => [
   ...when(language === NODE, WORKSPACE),
   kindOf(language),
 ]);

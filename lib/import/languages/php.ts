@@ -1,16 +1,23 @@
-import { basename, dirname, join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { hasLinkOnTheWay } from "../../package/unbundled/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf } from "./command_line.ts";
 import { outsideDataTodos } from "./outside_data.ts";
 import { literalPattern, readAccessRules } from "./php_access.ts";
+import {
+  frontScript,
+  INDEX_FILES,
+  innerPages,
+  OTHER_INDEX_FILES,
+  sampleSettingsTodos,
+  servedFolder,
+} from "./php_layout.ts";
 import { type AccessRule, ROUTER_FILE, routerScript } from "./php_router.ts";
 import { type Language, type Recipe, when } from "./recipe.ts";
 import { readSources, type Source } from "./sources.ts";
 import { writtenPaths } from "./written_paths.ts";
 
-const INDEX_FILES = ["public/index.php", "web/index.php", "public_html/index.php", "index.php"];
 /** The settings that must not depend on the node's `php.ini`. */
 const SETTINGS = [
   // Otherwise PHP shows errors to visitors with the status 200, so a broken release would pass its check.
@@ -31,8 +38,19 @@ const LARAVEL_CACHES = ["bootstrap/cache/", "storage/framework/cache/", "storage
 /** Sites with an `index.php`. */
 export const PHP: Language = { name: "php", markers: INDEX_FILES, programs: /\bphp\b/, recipe };
 
-function recipe(project: ProjectFolder, given?: string): Recipe {
-  const root = dirname(INDEX_FILES.find((name) => project.hasFile(name))!);
+/** Sites whose `index.php` lies elsewhere. Any other language, and a Dockerfile, says more about a project. */
+export const OTHER_PHP: Language = {
+  name: "php",
+  markers: ["composer.json", "admin/index.php", ...OTHER_INDEX_FILES],
+  imageBuild: /^\s*FROM\b/im,
+  recipe: (project) => INDEX_FILES.some((name) => project.hasFile(name)) ? undefined : recipe(project),
+};
+
+function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
+  const root = servedFolder(project);
+  if (root === undefined) return undefined;
+  const lacksIndex = !project.hasFile(join(root, "index.php"));
+  const front = lacksIndex ? frontScript(project) : undefined;
   const ownLine = given?.includes("heroku-php-") ? undefined : given;
   const rules = readAccessRules(project, root);
   const hasComposer = project.hasFile("composer.json");
@@ -58,10 +76,13 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
   return {
     title: `${isLaravel ? "Laravel" : "PHP"}, with PHP's own server`,
     build: when(hasComposer, ["composer", "install", "--no-dev", "--no-interaction"]),
-    otherFiles: when(hasRouter, routerScript(guards)),
+    otherFiles: when(hasRouter, routerScript(guards, front)),
     command: commandOf(line),
     beforeRelease: isLaravel ? ["php", "artisan", "migrate", "--force"] : undefined,
-    files: when(hasComposer, "vendor"),
+    files: when(
+      hasComposer,
+      /"vendor-dir"\s*:\s*"(\w[\w/-]*)"/.exec(project.text("composer.json") ?? "")?.[1] ?? "vendor",
+    ),
     data,
     possibleData: rules.closed.filter((folder) => mayHoldState(project, folder)).map((folder) => `${folder}/`),
     caches: [...when(isLaravel, "bootstrap/cache/"), ...when(project.hasFile("symfony.lock"), "var/")],
@@ -70,6 +91,12 @@ function recipe(project: ProjectFolder, given?: string): Recipe {
     http: { isClosed: unapplied.length > 0 },
     todos: [
       ...outsideDataTodos(sources),
+      ...sampleSettingsTodos(project, sources),
+      ...when(lacksIndex, {
+        text: `The site has no index.php at its top, so open ${innerPages(project)[0]}.` +
+          (front === undefined ? "" : ` ${ROUTER_FILE} passes each path without a file to ${front}.`),
+        isEssential: false,
+      }),
       ...unapplied.map((why) => ({
         text: `The site is closed until you set the secret SITE_PASSWORD, because ${why}. ` +
           "Remove password from cell.toml when that is harmless, or use an image with Apache.",

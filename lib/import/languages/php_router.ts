@@ -15,12 +15,21 @@ export interface AccessRule {
   readonly isOpen: boolean;
 }
 
-/** The router script that refuses dot names and the paths that `rules` close. The last rule that matches decides. */
-export function routerScript(rules: readonly AccessRule[]): OtherFile {
+/**
+ * The router script that refuses dot names and the paths that `rules` close. The last rule that matches decides. The
+ * script `front`, beside the router, answers the paths without a file.
+ */
+export function routerScript(rules: readonly AccessRule[], front?: string): OtherFile {
   const quoted = (text: string): string => `'${text.replace(/['\\]/g, "\\$&")}'`;
   const rows = rules.map(({ folder, subject, pattern, isOpen }) =>
     `        [${[folder, subject, pattern].map(quoted).join(", ")}, ${isOpen}],\n`
   );
+  const fallback = front && `if (!file_exists(__DIR__ . $_SERVER['SCRIPT_NAME'])) {
+    $_SERVER['SCRIPT_NAME'] = $_SERVER['PHP_SELF'] = ${quoted(`/${front}`)};
+    require $_SERVER['SCRIPT_FILENAME'] = __DIR__ . $_SERVER['SCRIPT_NAME'];
+    return true;
+}
+`;
   return {
     path: ROUTER_FILE,
     text: `<?php
@@ -47,7 +56,7 @@ ${rows.join("")}        // Names such as .htpasswd are private too.
         exit;
     }
 })();
-return false;
+${fallback ?? ""}return false;
 `,
   };
 }
