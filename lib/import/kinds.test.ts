@@ -46,7 +46,7 @@ test("an import accepts its earlier settings without `disposable`", () => {
 
 test("sources of packages that no build would follow are refused", () => {
   const files = { "pyproject.toml": '[[tool.pdm.source]]\nname = "ours"', "app.py": "app = Flask(__name__)" };
-  expect(() => imported(files)).toThrow("would not follow tool.pdm.source");
+  expect(() => imported(files)).toThrow(/would not follow tool.pdm.source.*exactly one --index-url/);
 });
 
 test.each<[string, Files, string[]]>([

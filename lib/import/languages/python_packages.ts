@@ -158,7 +158,8 @@ function assertNoOtherSources(project: ProjectFolder): void {
   throw new CellError(
     "INVALID_ARGUMENT",
     `the build would not follow ${found}, and take other packages from the public index. ` +
-      "Export the dependencies to requirements.txt, and import again",
+      "Export the dependencies to requirements.txt with exactly one --index-url, and import again. " +
+      "Leave out --extra-index-url, with which the public index is asked for private packages",
   );
 }
 
