@@ -9,6 +9,7 @@ import { omissionTodos } from "./omissions.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
 import { withOwnImage } from "./own_image.ts";
 import { type Import, ProjectFolder, type ProjectKind } from "./proposal/mod.ts";
+import { signingKeyTodos } from "./signing_keys.ts";
 import { unrunMigrationTodos } from "./unrun_migrations.ts";
 
 /** The kinds whose file lists several processes. A deploy without settings would run only one of them. */
@@ -33,6 +34,7 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
     ...found.todos,
     ...omissionTodos(unwatched, found, PROGRAM_KINDS),
     ...unrunMigrationTodos(unwatched, found),
+    ...signingKeyTodos(unwatched, found),
     ...otherPlatformTodos(unwatched, found),
   ];
   return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };

@@ -5,7 +5,15 @@ import { ENV_FILES, javaBuildTexts } from "../languages/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { type Engine, ENGINES } from "./engines.ts";
 
-const EXAMPLE_FILES = [".env.example", ".env.sample", ".env.template", ".env.dist", "env.example", "example.env"];
+const EXAMPLE_FILES = [
+  ".env.example",
+  ".env.sample",
+  ".env.template",
+  ".env.dist",
+  "env.example",
+  "example.env",
+  ".example.env",
+];
 const DEPENDENCY_FILES = ["requirements.txt", "pyproject.toml", "Pipfile", "go.mod", "Cargo.toml"];
 const PRISMA_FILES = ["prisma/schema.prisma", "src/prisma/schema.prisma"];
 /** Matches the databases that need no server. */
