@@ -43,9 +43,17 @@ export function partsReadBy(program: ProgramSigns, { scheme }: Database): Map<st
   return new Map(found.filter(({ prefix }) => prefix === main?.prefix).map(({ name, part }) => [name, part]));
 }
 
-/** Returns the templates for the parts that the code reads. There are none unless it reads a host. */
+/** Names a variable for the port of code that reads only the host. The server is not at its usual port. */
+export function missingPortVariable(parts: ReadonlyMap<string, Part>): string | undefined {
+  if (parts.values().some((part) => part === "port" || part === "address" || part === "url")) return undefined;
+  return [...parts].find(([, part]) => part === "host")?.[0].replace(/(?:HOST|HOSTNAME|SERVER)$/, "PORT");
+}
+
+/** Returns the templates for the parts that the code reads, and for the port. There are none unless it reads a host. */
 export function partVariables(database: Database, service: string, program: ProgramSigns): Record<string, string> {
-  const parts = [...partsReadBy(program, database)];
+  const read = partsReadBy(program, database);
+  const port = missingPortVariable(read);
+  const parts = [...port === undefined ? read : read.set(port, "port")];
   if (!parts.some(([, part]) => part === "host" || part === "address")) return {};
   const values = partValues(database, service);
   if (program.hasFile("manage.py")) values.driver &&= `django.db.backends.${database.scheme}`;

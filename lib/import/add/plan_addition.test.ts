@@ -138,13 +138,23 @@ test.each<[Files, RegExp[]]>([
   [{ "app.js": "process.env.DATABASE_URL" }, []],
   [{ "app.js": "// DATABASE_URL" }, [/no code of shop that reads DATABASE_URL/]],
   [{ "requirements.txt": "Django", "shop/settings.py": "DATABASES = {}" }, [/dj-database-url/, /psycopg\[binary\]/]],
-  [{ "app.js": "process.env.DB_HOST" }, [/no variable for the port and the password/]],
+  [{ "app.js": "process.env.DB_HOST" }, [/no variable for the password/, /connection use DB_PORT/]],
   [{ "app.py": 'DB_HOST = "localhost"' }, [/no code of shop that reads DATABASE_URL/]],
   [{ "options.go": '"DATABASE_URL", "RUN_MIGRATIONS"' }, [/no tables/]],
   [{ "pom.xml": "springframework", "src/main/resources/application-postgres.properties": "" }, [/has a profile/]],
 ])("the steps that are left for %j", (files, steps) => {
   const { todos } = add(project({ "cell.toml": PROGRAM, ...files }));
   expect(todos.map(({ text }) => text)).toEqual(steps.map((step) => expect.stringMatching(step)));
+});
+
+test("code that reads a host and no port gets a variable for the port, and the line that needs it", () => {
+  const code = "const { MYSQL_HOST, MYSQL_PASSWORD } = process.env;\nwait({ port: 3306 });";
+  const { clients: [client], todos } = add(project({ "cell.toml": PROGRAM, "db.js": code }), "mariadb");
+  expect(templateIn(client!.config.env!["MYSQL_PORT"])).toBe("${SHOP_MARIADB_PORT}");
+  expect(todos).toMatchObject([{
+    at: "db.js:2",
+    text: expect.stringContaining("Have each connection use MYSQL_PORT"),
+  }]);
 });
 
 test.each<[string, Files, Record<string, string>]>([
@@ -187,7 +197,7 @@ test.each<[string, Files, Record<string, string>]>([
 });
 
 test("the parts of a connection to another server stay together", () => {
-  const files = { "a.js": "env.DB_HOST; env.DB_PORT", ".env": "DB_HOST=db.example.com" };
+  const files = { "a.js": "env.DB_HOST; env.DB_USER", ".env": "DB_HOST=db.example.com" };
   expect(add(project({ "cell.toml": PROGRAM, ...files })).clients[0]!.variables).toEqual(["DATABASE_URL"]);
 });
 

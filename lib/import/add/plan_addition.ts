@@ -6,7 +6,7 @@ import { dataSettings, portSettings, serverOf } from "../compose/mod.ts";
 import { ProjectFolder, SERVICES_FOLDER, setting, type Todo, tomlText } from "../proposal/mod.ts";
 import type { Database } from "./databases.ts";
 import { type FileChange, newFile, withItem, withSetting } from "./file_change.ts";
-import { partsReadBy } from "./part_variables.ts";
+import { missingPortVariable, partsReadBy } from "./part_variables.ts";
 import { ProgramSigns } from "./program_signs.ts";
 import { type Client, programSteps } from "./program_steps.ts";
 import { readTargetApp, refusal, type TargetApp, type TargetService } from "./target_app.ts";
@@ -118,7 +118,9 @@ function connect(
   const hasFarHost = !facts.isExample &&
     addressesOf(facts).some((one) => parts.get(one.name) === "host" && !isLocal(one) && one.host.includes("."));
   const usual = Object.entries(urlVariables(database, service, program))
-    .filter(([variable]) => !hasFarHost || (parts.get(variable) ?? "url") === "url");
+    .filter(([variable]) =>
+      !hasFarHost || (variable !== missingPortVariable(parts) && (parts.get(variable) ?? "url") === "url")
+    );
   const ofLaptop = Object.entries(laptopVariables(database, service, facts, usual[0]![1]));
   const variables = Object.fromEntries([...usual, ...ofLaptop, ...usual]);
   // A template cannot refer to its own variable. The service gets that from `uses`.

@@ -1,7 +1,7 @@
 import type { ServiceConfig } from "../../package/mod.ts";
 import type { Todo } from "../proposal/mod.ts";
 import type { Database } from "./databases.ts";
-import { type Part, partsReadBy } from "./part_variables.ts";
+import { missingPortVariable, type Part, partsReadBy } from "./part_variables.ts";
 import type { ProgramSigns } from "./program_signs.ts";
 import { type Variables } from "./url_variables.ts";
 import { PYTHON_DRIVERS } from "../evidence/mod.ts";
@@ -25,15 +25,16 @@ const SUGGESTED_DRIVER = { postgresql: "psycopg[binary]", mysql: "PyMySQL" } as 
 
 /** Returns the work that the user has to do before a program uses its new database. */
 export function programSteps(database: Database, client: Client): Todo[] {
-  return [unreadUrl, missingDriver, missingTables, springProfile].flatMap((step) => step(database, client) ?? []);
+  return [unreadUrl, unreadPort, missingDriver, missingTables, springProfile].flatMap((step) =>
+    step(database, client) ?? []
+  );
 }
 
 function unreadUrl(database: Database, { name, file, program, variables }: Client): Todo | undefined {
   const variable = Object.keys(variables)[0]!;
   const parts = [...partsReadBy(program, database)].filter(([one]) => one in variables).map(([, part]) => part);
-  if (variable.startsWith("SPRING_") || program.mentions(variable) || program.find(READS_URL)) return undefined;
-  if (parts.includes("url")) return undefined;
-  if (parts.length > 0) return unreadParts(name, parts);
+  if (readsUrl(program, variables) || parts.includes("url")) return undefined;
+  if (parts.length > 0) return unreadPassword(name, parts);
   const at = database.scheme === "redis" ? undefined : program.find(/^DATABASES\b/m);
   if (at === undefined) {
     const text =
@@ -51,12 +52,26 @@ function unreadUrl(database: Database, { name, file, program, variables }: Clien
   };
 }
 
-function unreadParts(name: string, parts: readonly Part[]): Todo | undefined {
-  const read = parts.map((part) => part === "address" ? "port" : part);
-  const unread = (["port", "password"] as const).filter((part) => !read.includes(part)).map((part) => `the ${part}`);
-  const text = `${name} reads the host of its database, but no variable for ${unread.join(" and ")}. ` +
+function unreadPassword(name: string, parts: readonly Part[]): Todo | undefined {
+  const text = `${name} reads the host of its database, but no variable for the password. ` +
     "Have it read one that is named like that of the host, and add it below [cell.env]: cell help guide secrets";
-  return unread.length === 0 ? undefined : { text, isEssential: true };
+  return parts.includes("password") ? undefined : { text, isEssential: true };
+}
+
+function unreadPort(database: Database, { name, program, variables }: Client): Todo | undefined {
+  const variable = missingPortVariable(partsReadBy(program, database));
+  if (variable === undefined || !(variable in variables) || readsUrl(program, variables)) return undefined;
+  return {
+    at: program.find(/\b(?:5432|3306|6379)\b/) ?? program.find(new RegExp(`\\b${variable.replace(/PORT$/, "")}`)),
+    text:
+      `${name} reads no port for ${database.title}, which is not at its usual one. Have each connection use ${variable}.`,
+    isEssential: true,
+  };
+}
+
+function readsUrl(program: ProgramSigns, variables: Variables): boolean {
+  const variable = Object.keys(variables)[0]!;
+  return variable.startsWith("SPRING_") || program.mentions(variable) || program.find(READS_URL) !== undefined;
 }
 
 function missingDriver({ scheme, title }: Database, { name, program }: Client): Todo | undefined {
