@@ -42,6 +42,17 @@ test("a line that runs Streamlit keeps its own options, and the arguments of its
     .toMatch(/a\.py --server\.port \{port\} --server\.address=\{host\} \S+ \S+ -- --fast$/);
 });
 
+test.each([
+  [{ "docker/Dockerfile": "FROM python:3.14.1-slim AS build" }, "docker/Dockerfile", "python3 3.14.1.", false],
+  [{ "requirements.txt": "Django[argon2]==6.1" }, "requirements.txt", "Django 6 needs python3 3.12 or later", true],
+])("the version of Python that %j implies is named", (files, at, text, isEssential) => {
+  expect(recipeOf({ ...DJANGO, ...files }).todos).toContainEqual({
+    at,
+    text: expect.stringContaining(text),
+    isEssential,
+  });
+});
+
 test("Streamlit beside another application is named as left out", () => {
   const { todos } = recipeOf({ "api.py": "app = FastAPI()", "ui.py": STREAMLIT });
   expect(todos).toContainEqual(expect.objectContaining({ at: "ui.py:1", isEssential: true }));

@@ -14,6 +14,7 @@ export const PACKAGES_FOLDER = `${BUILD_FOLDER}/site-packages`;
 export const REQUIREMENTS_FILES = ["requirements.txt", "requirements/production.txt", "requirements/prod.txt"];
 /** The folder of the packages that the import adds to locked ones. It is searched last, so the locked versions win. */
 const ADDED_FOLDER = `${BUILD_FOLDER}/added-packages`;
+const DJANGO_6 = /^django(?:\[.*\])? *[=>~]= *6\b/i;
 const PRODUCTION_GROUPS = ["prod", "production"];
 
 /** The commands that install a project's dependencies, and the folders that they fill, in the order of their search. */
@@ -90,6 +91,11 @@ export class PythonPackages {
     const version = settingOf(this.project, "pyproject.toml", "project.requires-python");
     return [
       ...versionTodos(this.project, "python3", { at: "pyproject.toml", version }),
+      ...when(this.#requirements.some((line) => DJANGO_6.test(line)), {
+        text: "Django 6 needs python3 3.12 or later, and Debian 12 has 3.11. Check the version on your nodes.",
+        at: this.#file,
+        isEssential: true,
+      }),
       ...this.#tool === undefined ? [] : toolTodos(this.project, this.#tool),
       ...when(this.#file === undefined && this.#requirements.length > 0, {
         text: "pip cannot read this project's list of dependencies, so [cell] build repeats it. Keep both up to date.",

@@ -271,10 +271,17 @@ function start(
     if (code === 0) return;
     // The last lines tell the cause. A process that the command has left behind may keep the pipes open.
     await answerWithin(Promise.all(reads), LAST_LINES_MS_MAX);
-    const advice = "Correct the cause that it has printed, and repeat this command";
-    throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}. ${advice}`);
+    throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}. ${adviceAfter(text)}`);
   });
   return { child, ended };
+}
+
+/** For a package that needs a newer Python, pip ends with "No matching distribution", which does not say whose Python. */
+function adviceAfter(commandText: string): string {
+  const advice = "Correct the cause that it has printed, and repeat this command";
+  const python = / --python-version[= ](\d+\.\d+)/.exec(commandText)?.[1];
+  if (python === undefined) return advice;
+  return `${advice}. If a package needs a newer Python than ${python}, install that on the nodes, or use an image`;
 }
 
 async function readLines(stream: ReadableStream<Uint8Array>, onLine: (line: string) => void): Promise<void> {
