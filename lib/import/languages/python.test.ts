@@ -53,6 +53,12 @@ test.each([
   });
 });
 
+test("a list of Django's hosts in a branch of the settings is named", () => {
+  const settings = 'if ON_HEROKU:\n    ALLOWED_HOSTS = ["*"]\nelse:\n    ALLOWED_HOSTS = [".localhost"]';
+  expect(recipeOf({ ...DJANGO, "shop/settings.py": settings }).todos)
+    .toContainEqual(expect.objectContaining({ at: "shop/settings.py:4" }));
+});
+
 test("Streamlit beside another application is named as left out", () => {
   const { todos } = recipeOf({ "api.py": "app = FastAPI()", "ui.py": STREAMLIT });
   expect(todos).toContainEqual(expect.objectContaining({ at: "ui.py:1", isEssential: true }));
