@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { CellError, shellText, tolerating } from "../base/mod.ts";
 import { CONFIG_FILE } from "../package/mod.ts";
+import { alembicUrlTodos } from "./alembic_url.ts";
 import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, surveyCompose } from "./compose/mod.ts";
 import { withDatabases } from "./databases/mod.ts";
 import { LANGUAGE_KINDS, MKDOCS_KIND, PLATFORM_KINDS, PROCFILE } from "./languages/mod.ts";
@@ -34,6 +35,7 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
     ...found.todos,
     ...omissionTodos(unwatched, found, PROGRAM_KINDS),
     ...unrunMigrationTodos(unwatched, found),
+    ...alembicUrlTodos(unwatched),
     ...signingKeyTodos(unwatched, found),
     ...otherPlatformTodos(unwatched, found),
   ];
