@@ -59,6 +59,11 @@ test("a list of Django's hosts in a branch of the settings is named", () => {
     .toContainEqual(expect.objectContaining({ at: "shop/settings.py:4" }));
 });
 
+test("a list of Django's hosts that a branch computes is not named", () => {
+  const { todos } = recipeOf({ ...DJANGO, "shop/settings.py": "if SITE:\n    ALLOWED_HOSTS = [SITE.hostname]" });
+  expect(JSON.stringify(todos)).not.toContain("ALLOWED_HOSTS");
+});
+
 test("Streamlit beside another application is named as left out", () => {
   const { todos } = recipeOf({ "api.py": "app = FastAPI()", "ui.py": STREAMLIT });
   expect(todos).toContainEqual(expect.objectContaining({ at: "ui.py:1", isEssential: true }));

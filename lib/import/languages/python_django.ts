@@ -60,7 +60,7 @@ export class DjangoProduction {
     const [, secret] = this.#match(SECRET_KEY_VARIABLE);
     return [
       ...advice(
-        /^(?:ALLOWED_HOSTS\b|[ \t]+ALLOWED_HOSTS *= *\[)(?!.*["']\*["']|.*ALLOWED_HOSTS["'])/m,
+        /^(?:ALLOWED_HOSTS\b|[ \t]+ALLOWED_HOSTS *= *\[(?=\s*["'\]]))(?!.*["']\*["']|.*ALLOWED_HOSTS["'])/m,
         "Add your host name to ALLOWED_HOSTS, or Django answers it with 400.",
       ),
       ...advice(
