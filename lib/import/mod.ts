@@ -33,4 +33,5 @@ export { markersIn, processListsIn, proposeImport, proposeSettings } from "./kin
 export { type Import, ProjectFolder, type Todo } from "./proposal/mod.ts";
 export { IMPORTED_SERVICES, importedServices, planFiles, writeFiles } from "./write_files.ts";
 export { hasComposeFile, type ProjectSecrets, readProjectSecrets } from "./project_secrets.ts";
+export { assertMajorVersion } from "./compose/mod.ts";
 export { workspaceOf } from "./languages/mod.ts";

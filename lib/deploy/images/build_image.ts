@@ -1,7 +1,7 @@
 import { amended, CellError, compareText, formatSize, toCellError, tooOldFor } from "../../base/mod.ts";
 import { contextPieces, secretsNamedIn } from "../../image/build/mod.ts";
 import { type Platform, platformOf } from "../../image/format/mod.ts";
-import type { FoundImage, ServiceIdentity } from "../../package/mod.ts";
+import { type FoundImage, programSettings, type ServiceIdentity } from "../../package/mod.ts";
 import type { Builder, BuildOrder, BuiltImage, Member } from "../../service/agent_api/mod.ts";
 import { askNodes, connectToAgent } from "../../service/agent_client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
@@ -34,6 +34,8 @@ export async function buildImage(
   const { name: service } = source;
   const { earlier = new Map<string, Promise<BuiltImage>>() } = options;
   const build = readDockerfileBuild(source);
+  const { volumes = [] } = programSettings(source.config).image!;
+  if (volumes.length > 0) (await import("../../import/mod.ts")).assertMajorVersion(build.text, build.stage, volumes);
   const groups = Map.groupBy(await candidatesFor(context, service, options.nodes), ({ platform }) => platform);
   const images = await Array.fromAsync([...groups.keys()].sort(), async (platform) => {
     // Each service has its own secrets.

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { withMajorVersion } from "./major_versions.ts";
+import { assertMajorVersion, withMajorVersion } from "./major_versions.ts";
 
 test.each([
   ["postgres", "postgres:18"],
@@ -18,4 +18,11 @@ test.each([
 
 test("PostgreSQL gets the last version that takes a volume at its old path", () => {
   expect(withMajorVersion("postgres", ["/var/lib/postgresql/data"])).toBe("postgres:17");
+});
+
+test("a Dockerfile that starts from a database has to name its major version", () => {
+  const check = (base: string) => () =>
+    assertMajorVersion(`FROM postgres AS tools\nFROM ${base}`, undefined, ["/data"]);
+  for (const base of ["tools", "mysql:latest"]) expect(check(base)).toThrow(/Write FROM \w+:\d/);
+  for (const base of ["postgres:16", "node", "scratch", "$UNKNOWN"]) expect(check(base)).not.toThrow();
 });

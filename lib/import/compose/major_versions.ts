@@ -1,5 +1,7 @@
 /** Pins the databases of a Compose file, because their next major version converts the files for good, or refuses them. */
+import { CellError, tolerating } from "../../base/mod.ts";
 import { DOCKER_HUB, parseImageReference } from "../../image/format/mod.ts";
+import { readDockerfile } from "./dockerfile.ts";
 
 /** The versions of an official image of Docker Hub, by the tags that move on to later major versions. */
 interface Versions {
@@ -44,4 +46,16 @@ export function withMajorVersion(image: string, volumes: readonly string[]): str
   const ofVariant = versions.variants?.test(tag) ? `${latest}-${tag}` : undefined;
   const pinned = tag === "latest" ? latest : tag === "lts" ? versions.lts : ofVariant;
   return pinned && `${image.replace(/:[^:/]*$/, "")}:${pinned}`;
+}
+
+/** Throws INVALID_ARGUMENT if a Dockerfile starts from such a database. A build without its cache would follow the tag. */
+export function assertMajorVersion(dockerfile: string, stage: string | undefined, volumes: readonly string[]): void {
+  const { base } = readDockerfile(dockerfile, stage);
+  const pinned = tolerating(CellError, () => withMajorVersion(base, volumes));
+  if (pinned === undefined) return;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `FROM ${base} moves on to later major versions, which may convert its files for good. Write FROM ${pinned}, ` +
+      "or the version that has written them",
+  );
 }

@@ -26,6 +26,7 @@ export { withPasswordVariables } from "./command_secrets.ts";
 export { COMPOSE, composeBeside, isComposeImport, isImportBeside } from "./compose_kind.ts";
 export { buildSettings, readDockerfile } from "./dockerfile.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";
+export { assertMajorVersion } from "./major_versions.ts";
 export { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 export type { Peer } from "./peers.ts";
 export { hasPassword } from "./passwords.ts";
