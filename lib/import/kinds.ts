@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { CellError, shellText, tolerating } from "../base/mod.ts";
 import { CONFIG_FILE } from "../package/mod.ts";
+import { alembicUrlTodos } from "./alembic_url.ts";
 import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, surveyCompose } from "./compose/mod.ts";
 import { withDatabases } from "./databases/mod.ts";
 import { LANGUAGE_KINDS, MKDOCS_KIND, PLATFORM_KINDS, PROCFILE } from "./languages/mod.ts";
@@ -9,6 +10,7 @@ import { omissionTodos } from "./omissions.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
 import { withOwnImage } from "./own_image.ts";
 import { type Import, ProjectFolder, type ProjectKind } from "./proposal/mod.ts";
+import { signingKeyTodos } from "./signing_keys.ts";
 import { unrunMigrationTodos } from "./unrun_migrations.ts";
 
 /** The kinds whose file lists several processes. A deploy without settings would run only one of them. */
@@ -33,6 +35,8 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
     ...found.todos,
     ...omissionTodos(unwatched, found, PROGRAM_KINDS),
     ...unrunMigrationTodos(unwatched, found),
+    ...alembicUrlTodos(unwatched),
+    ...signingKeyTodos(unwatched, found),
     ...otherPlatformTodos(unwatched, found),
   ];
   return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };

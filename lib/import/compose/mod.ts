@@ -28,6 +28,7 @@ export { COMPOSE, composeBeside, isComposeImport, isImportBeside } from "./compo
 export { buildSettings, readDockerfile } from "./dockerfile.ts";
 export { DOCKERFILE } from "./dockerfile_kind.ts";
 export { copiesFromTop, DOCKERFILE_NAMES, ownDockerfile } from "./own_dockerfile.ts";
+export { assertMajorVersion } from "./major_versions.ts";
 export { dataSettings, isHttpPort, portSettings, serverOf } from "./servers.ts";
 export type { Peer } from "./peers.ts";
 export { hasPassword } from "./passwords.ts";
