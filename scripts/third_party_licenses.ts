@@ -4,7 +4,7 @@ import { dependencies, devDependencies } from "../package.json" with { type: "js
 
 const ROOT = join(import.meta.dir, "..");
 /** The packages that only checks and tests use. Any other one counts as part of the binary, with its dependencies. */
-const TOOLS: readonly string[] = ["@msgpack/msgpack", "bittorrent-dht", "deno", "fast-check"];
+const TOOLS: readonly string[] = ["@hono/bun", "@msgpack/msgpack", "bittorrent-dht", "deno", "fast-check"];
 const LICENSE_FILE = /^(licen[cs]e|copying|notice|copyrightnotice|thirdpartynotice)/i;
 
 /** The name of the file with `thirdPartyLicenses`. */

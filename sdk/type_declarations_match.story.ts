@@ -30,7 +30,7 @@ writeFileSync(
 );
 
 /** What the type checker says of a program that follows the prelude. */
-function check(program: string): { exitCode: number; output: string } {
+function check(program: string): { exitCode: number | null; output: string } {
   writeFileSync(join(folder, "program.ts"), `${PRELUDE}${program}\nexport {};\n`);
   const checked = Bun.spawnSync([process.execPath, "check", "--no-pretty", "-p", folder], {
     stdout: "pipe",

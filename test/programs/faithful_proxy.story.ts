@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { KIB } from "../../lib/base/mod.ts";
 import { propertySeeds } from "../../lib/base/testing/mod.ts";
 import { RawHttp } from "../gateway/raw_http.ts";
@@ -106,7 +106,7 @@ test("requests get the same answers directly and through the gateway", async () 
       expect(proxied.headers.get("content-length")).toEqual(length);
     }
   };
-  for (const seed of propertySeeds()) await fc.assert(fc.asyncProperty(requests, isFaithful), { seed, numRuns: 600 });
+  for (const seed of propertySeeds()) await fc.assert(fc.property(requests, isFaithful), { seed, numRuns: 600 });
 });
 
 test("the listed differences: the path is resolved, and X-Forwarded-For is the gateway's", async () => {

@@ -1,5 +1,5 @@
 /** `bun test` runs this before any test (bunfig.toml). Without a seed, fast-check would take one from the clock. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RUN_SEED } from "./run_seed.ts";
 
 fc.configureGlobal({ seed: RUN_SEED });

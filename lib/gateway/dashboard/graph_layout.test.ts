@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Graph, layOut } from "./page/graph_layout.ts";
 
 const BOX = { along: 100, across: 48 };
@@ -17,14 +17,14 @@ test("callers stand before the services that they call, and a chain is straight"
   );
 });
 
-test("no box or label covers another or leaves the picture, and arrows join their boxes, also in circles", () => {
+test("no box or label covers another or leaves the picture, and arrows join their boxes, also in circles", async () => {
   const name = fc.constantFrom(..."abcdefghi");
   const pairs = fc.uniqueArray(fc.tuple(name, name).filter(([a, b]) => a !== b), {
     minLength: 1,
     maxLength: 25,
     selector: String,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, (calls) => {
       const { size, boxes, arrows } = layOut(graphOf(calls));
       const parts = [

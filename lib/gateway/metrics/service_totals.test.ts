@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -22,9 +22,9 @@ test("totals outlive an instance, and its last reading counts once", () => {
   expect(totals.accounts[0]!.outcomes["OK greet"]!.counts.slice(0, 4)).toEqual([0, 0, 136, 0]);
 });
 
-test("a call is in the first bucket whose bound is above its duration", () => {
+test("a call is in the first bucket whose bound is above its duration", async () => {
   const nearBounds = fc.constantFrom(...BOUNDS_MICROS.flatMap((bound) => [bound - 0.01, bound + 0.01]));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(nearBounds, fc.double({ min: 0, max: 2e9, noNaN: true })), (micros) => {
       const histogram = new LatencyHistogram();
       histogram.record(micros);

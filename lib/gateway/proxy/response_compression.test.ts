@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { constants, gunzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { GZIP_BYTES_MIN, gzipEncoder, negotiateGzip, withProgramTags } from "./response_compression.ts";
 
 type Fields = Record<string, string>;
@@ -47,8 +47,8 @@ test("If-Match gets the program's ETag, and If-Range does not", () => {
   ]);
 });
 
-test("after each part, a client can unpack all bytes so far", () => {
-  fc.assert(fc.property(fc.array(fc.uint8Array({ minLength: 1 })), fc.uint8Array(), (parts, last) => {
+test("after each part, a client can unpack all bytes so far", async () => {
+  await fc.assert(fc.property(fc.array(fc.uint8Array({ minLength: 1 })), fc.uint8Array(), (parts, last) => {
     const encode = gzipEncoder();
     const sent: Uint8Array[] = [];
     for (const bytes of parts) {

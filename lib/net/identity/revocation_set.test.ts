@@ -53,7 +53,7 @@ test("a set has who was merged into it, and tells what was new", () => {
   expect(set.has(nodeOf(2))).toBe(false);
 });
 
-test("sets become the same in whatever order and however often they hear of revocations", () => {
+test("sets become the same in whatever order and however often they hear of revocations", async () => {
   const one = fastCheck.record({
     node: fastCheck.nat(3),
     atMs: fastCheck.nat(3),
@@ -65,7 +65,7 @@ test("sets become the same in whatever order and however often they hear of revo
       fastCheck.shuffledSubarray([...list, ...list], { minLength: 2 * list.length }),
     )
   );
-  fastCheck.assert(
+  await fastCheck.assert(
     fastCheck.property(all, ([list, shuffled]) => {
       const made = new Map(list.map((item) => [item, revoke(item.node, NOW_MS + item.atMs, item.by)]));
       const first = setOf(...list.map((item) => made.get(item)!));

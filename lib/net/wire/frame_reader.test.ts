@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type CellError, GrowableBuffer } from "../../base/mod.ts";
 import { beginFrame, endFrame, Flag, type Frame, FrameReader, HEADER_BYTES, Kind } from "./mod.ts";
 
@@ -251,13 +251,13 @@ test("an error that the sink throws is a violation, not an exception in the even
   expect(recorder.violation?.code).toBe("INTERNAL");
 });
 
-test("frames survive any chunking, any pausing and any size", () => {
+test("frames survive any chunking, any pausing and any size", async () => {
   const frame = fc.record({
     kind: fc.constantFrom(Kind.request, Kind.response, Kind.error, Kind.item),
     callId: fc.nat(0xffffffff),
     payload: fc.uint8Array({ maxLength: LIMIT + 20 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(frame, { maxLength: 12 }),
       fc.array(fc.tuple(fc.integer({ min: 1, max: 120 }), fc.boolean()), { minLength: 1, maxLength: 20 }),
@@ -284,8 +284,8 @@ test("frames survive any chunking, any pausing and any size", () => {
   );
 });
 
-test("random bytes end in frames or a violation, never in an exception", () => {
-  fc.assert(
+test("random bytes end in frames or a violation, never in an exception", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 80 }), { maxLength: 10 }), (chunks) => {
       const recorder = new Recorder();
       const reader = new FrameReader(recorder, LIMIT);

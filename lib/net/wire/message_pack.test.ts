@@ -1,6 +1,6 @@
 import { decode, encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { GrowableBuffer } from "../../base/mod.ts";
 import { Cursor, readUint, skipValue, writeUint } from "./message_pack.ts";
 import { geneOf } from "./mod.ts";
@@ -40,8 +40,8 @@ test("an unsigned integer may come in any format that holds it", () => {
   }
 });
 
-test("skipping lands exactly behind any value that a library writes", () => {
-  fc.assert(
+test("skipping lands exactly behind any value that a library writes", async () => {
+  await fc.assert(
     fc.property(
       fc.anything({ withDate: true, withTypedArray: false, withBigInt: false, maxDepth: 4 }),
       (value) => {

@@ -1,6 +1,6 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { type Metadata, METADATA_BYTES_MAX, MetadataWriter, readMetadata } from "./mod.ts";
 
@@ -89,8 +89,8 @@ test("metadata that is no map, is cut off or is too long is refused", () => {
   for (let length = 0; length < whole.length; length++) refused(whole.slice(0, length));
 });
 
-test("random bytes are metadata or refused, never an exception of another kind", () => {
-  fc.assert(
+test("random bytes are metadata or refused, never an exception of another kind", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       try {
         expect(read(bytes).endsAt).toBeLessThanOrEqual(bytes.length);

@@ -42,7 +42,7 @@ export function flush(path: string, { isLast }: { readonly isLast: boolean }): D
  */
 export function flushFileSystem(path: string): DiskWait {
   const command = ["sync", "-f", path];
-  const assertSuccess = (exitCode: number): void => {
+  const assertSuccess = (exitCode: number | null): void => {
     if (exitCode !== 0) throw new Error(`${command.join(" ")} exited with ${exitCode}`);
   };
   return {

@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CallTable } from "./call_table.ts";
 
-test("a table finds what was added and not deleted, whatever the ids are", () => {
+test("a table finds what was added and not deleted, whatever the ids are", async () => {
   // Few low bits and many high ones: most ids meet others in one place.
   const id = fc.tuple(fc.nat(40), fc.nat(3)).map(([low, high]) => ((high * 2 ** 30) + low * 16) >>> 0);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(id, fc.boolean()), { maxLength: 300 }), (steps) => {
       const table = new CallTable<{ id: number }>();
       const expected = new Map<number, { id: number }>();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, jest, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DeadlineQueue, type QueueEntry, type Timed } from "./deadline_queue.ts";
 
 class Item implements Timed {
@@ -58,8 +58,8 @@ test("without a deadline nothing is queued, and an emptied queue sets no timer",
   expect(jest.getTimerCount()).toBe(0);
 });
 
-test("whatever is added and removed, exactly the others fire", () => {
-  fc.assert(
+test("whatever is added and removed, exactly the others fire", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(40_000), fc.boolean()), { maxLength: 60 }), (plan) => {
       const queue = new DeadlineQueue();
       const items = plan.map(([inMs]) => add(queue, inMs));

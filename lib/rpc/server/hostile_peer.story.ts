@@ -1,6 +1,6 @@
 import { encode } from "@msgpack/msgpack";
 import { afterAll, expect } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { IS_SOAK } from "../../base/testing/mod.ts";
 import { HEADER_BYTES, Kind } from "../../net/wire/mod.ts";
@@ -137,7 +137,7 @@ testOverTransports("thousands of random frames harm nobody", async (transport) =
       fc.array(fc.nat(), { maxLength: 2 }).map(encodable),
     ),
   });
-  const sample = fc.sample(frame, { numRuns: frameCount, seed: 7 });
+  const sample = await fc.sample(frame, { numRuns: frameCount, seed: 7 });
   for (const [index, fields] of sample.entries()) {
     if (peer.closed) peer = await attacker();
     // The right gene, or the request would go no further.
@@ -163,7 +163,7 @@ testOverTransports("thousands of mutated frames of honest calls harm nobody", as
     fc.nat(frames.length - 1),
     fc.array(fc.tuple(fc.nat(5000), fc.nat(255)), { minLength: 1, maxLength: 3 }),
   );
-  for (const [index, [which, changes]] of fc.sample(mutation, { numRuns: frameCount, seed: 11 }).entries()) {
+  for (const [index, [which, changes]] of (await fc.sample(mutation, { numRuns: frameCount, seed: 11 })).entries()) {
     // A frame with a dishonest length takes what follows for its payload, so that is where a connection ends.
     if (index % 20 === 1) peer.link.close();
     if (peer.closed) peer = await attacker();
@@ -186,7 +186,7 @@ testOverTransports("random bytes, cut anywhere, harm nobody", async (transport) 
   const { server, attacker, honest } = startServer();
   const client = await honest();
   for (
-    const chunks of fc.sample(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 10 }), {
+    const chunks of await fc.sample(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 10 }), {
       numRuns: 300 * shareOver(transport),
       seed: 13,
     })
@@ -211,7 +211,10 @@ testOverTransports("a client survives a server that sends random frames, and its
     payload: fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.anything({ maxDepth: 2 }).map(encodable)),
   });
   for (
-    const frames of fc.sample(fc.array(frame, { maxLength: 40 }), { numRuns: 200 * shareOver(transport), seed: 17 })
+    const frames of await fc.sample(fc.array(frame, { maxLength: 40 }), {
+      numRuns: 200 * shareOver(transport),
+      seed: 17,
+    })
   ) {
     const [there, here] = await connectLinks();
     const server = new RawPeer(there);

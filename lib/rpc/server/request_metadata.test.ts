@@ -1,6 +1,6 @@
 import { encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Flag, type Frame, Kind } from "../../net/wire/mod.ts";
 import { RequestMetadata } from "./request_metadata.ts";
 
@@ -12,14 +12,14 @@ function frameOf(fields: Fields | undefined, args: Uint8Array): Frame {
   return { kind: Kind.request, flags, method: 0, callId: 1, low: 0, high: 0, bytes, start: 0, end: bytes.length };
 }
 
-test("each request has the metadata that it came with, whatever came before", () => {
+test("each request has the metadata that it came with, whatever came before", async () => {
   const service = fc.constantFrom("shop", "shoe", "s", "shopping", "");
   const fields: fc.Arbitrary<Fields | undefined> = fc.oneof(
     fc.constant(undefined),
     fc.record({ service }),
     fc.record({ service, deadline: fc.nat(100_000), trace: fc.constantFrom("a", "b") }, { requiredKeys: [] }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fields, fc.uint8Array({ maxLength: 4 })), { maxLength: 30 }), (requests) => {
       const metadata = new RequestMetadata();
       for (const [given, args] of requests) {

@@ -1,14 +1,14 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LatencyHistogram } from "./latency_histogram.ts";
 
 test("without calls every percentile is 0", () => {
   expect(new LatencyHistogram().percentileMicros(0.99)).toBe(0);
 });
 
-test("a percentile is never below the true one and at most an eighth above it", () => {
+test("a percentile is never below the true one and at most an eighth above it", async () => {
   const durations = fc.array(fc.oneof(fc.nat(20), fc.nat(5000), fc.nat(2 ** 31 - 1)), { minLength: 1, maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(durations, fc.constantFrom(0.01, 0.5, 0.9, 0.99, 1), (micros, share) => {
       const histogram = new LatencyHistogram();
       for (const duration of micros) histogram.record(duration);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LatencyHistogram } from "./latency_histogram.ts";
 import { LatencySampler } from "./latency_sampler.ts";
 
@@ -49,8 +49,8 @@ test("after a call that waits all are timed until they are fast again", () => {
   expect(runFast(1000)).toBeLessThan(300);
 });
 
-test("percentiles are those of all calls, also when slow ones come in a pattern", () => {
-  fc.assert(
+test("percentiles are those of all calls, also when slow ones come in a pattern", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 40 }), fc.integer({ min: 30, max: 3000 }), (period, slowMicros) => {
       const calls = 40_000;
       const { histogram } = run(Array.from({ length: calls }, (_, call) => call % period === 0 ? slowMicros : 2));

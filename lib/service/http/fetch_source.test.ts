@@ -1,8 +1,8 @@
 import { expect, spyOn, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { getConnInfo, upgradeWebSocket, websocket } from "@hono/bun";
 import { Hono } from "hono";
-import { getConnInfo, upgradeWebSocket, websocket } from "hono/bun";
 import { CellError, unserved } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { until } from "../../rpc/testing/test_service.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inLongRun, seedCount, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { checkProperty } from "./testing/check_property.ts";
@@ -25,9 +25,9 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ does: named("pass"), minutes: fc.nat(90) }) },
 );
 
-test("whatever was lost, doubled, reordered, parted or restarted, all live nodes see what runs", () => {
+test("whatever was lost, doubled, reordered, parted or restarted, all live nodes see what runs", async () => {
   let runs = 0;
-  checkProperty(
+  await checkProperty(
     { file: import.meta.path, test: "whatever was lost", count: seedCount(40, 800, 20_000) },
     fc.property(fc.integer({ min: 2, max: 4 }), fc.array(step, { maxLength: 60, size: "max" }), (nodes, steps) => {
       runs++;

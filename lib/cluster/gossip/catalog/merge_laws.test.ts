@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { inLongRun } from "../../../base/testing/mod.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Catalog } from "./catalog.ts";
 import type { CatalogRecord } from "./signed_record.ts";
 import { checkProperty } from "./testing/check_property.ts";
@@ -28,8 +28,8 @@ const digestOf = (catalog: Catalog) => sorted(catalog.digest().toHex().slice(2 *
 const ascending = (one: number, other: number) => one - other;
 const sorted = (texts: string[]) => texts.sort();
 
-test("the order of records does not matter, and neither does how often they come", () => {
-  checkProperty(
+test("the order of records does not matter, and neither does how often they come", async () => {
+  await checkProperty(
     options("the order of records"),
     fc.property(records, records, fc.nat(), (one, other, turn) => {
       const expected = holding(one, other);
@@ -42,8 +42,8 @@ test("the order of records does not matter, and neither does how often they come
   );
 });
 
-test("two that push and pull hold afterwards what one holds that has seen everything", () => {
-  checkProperty(
+test("two that push and pull hold afterwards what one holds that has seen everything", async () => {
+  await checkProperty(
     options("two that push and pull"),
     fc.property(records, records, (one, other) => {
       const a = holding(one);
@@ -57,10 +57,10 @@ test("two that push and pull hold afterwards what one holds that has seen everyt
   );
 });
 
-inLongRun("of a flood, everybody keeps the same entries, in whatever order they came", () => {
+inLongRun("of a flood, everybody keeps the same entries, in whatever order they came", async () => {
   const ofOne = fc.uniqueArray(fc.nat(60), { minLength: 15, maxLength: 40 });
   const entriesPerOwnerMax = 10;
-  checkProperty(
+  await checkProperty(
     options("of a flood"),
     fc.property(ofOne, fc.nat(), (versions, turn) => {
       const flood = versions.map((version) => recordOf(0, START_MS + version, `hello@${version + 1}`, {}));
@@ -80,12 +80,12 @@ inLongRun("of a flood, everybody keeps the same entries, in whatever order they 
 
 inLongRun(
   "of more than fits altogether, everybody keeps the same entries, and as many of each owner as is fair",
-  () => {
+  async () => {
     const counts = fc.array(fc.integer({ min: 0, max: 10 }), { minLength: 3, maxLength: 3 });
     const bounds = { entriesPerOwnerMax: 10, entriesMax: 14 };
-    checkProperty(
+    await checkProperty(
       options("of more than fits"),
-      fc.property(counts, fc.infiniteStream(fc.nat()), (countOf, turns) => {
+      fc.property(counts, fc.iterator(fc.nat(), { minLength: Infinity }), (countOf, turns) => {
         const all = countOf.flatMap((count, owner) =>
           Array.from({ length: count }, (_, number) => recordOf(owner, START_MS + number, `hello@${number + 1}`, {}))
         );

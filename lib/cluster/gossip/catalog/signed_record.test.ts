@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HEALTHS, type OwnEntry, SERVICE_LENGTH_MAX } from "./instance_entry.ts";
 import { decodeRecord, isAbove, isSigned, ITEM_BYTES_MAX, makeRecord, RECORD_BYTES_MAX } from "./signed_record.ts";
 import { fakeSigner, fakeVerifier, nodeId } from "./testing/fake_keys.ts";
@@ -20,9 +20,9 @@ const ownEntry: fc.Arbitrary<OwnEntry> = fc.tuple(said, serviceName, fc.nat(9999
   return { ...rest, service, instance: number === 0 ? service : `${service}@${number}` };
 });
 
-test("what an owner says is what others read, whatever it is", () => {
+test("what an owner says is what others read, whatever it is", async () => {
   const node = nodeId(7);
-  fc.assert(fc.property(ownEntry, fc.maxSafeNat(), (entry, version) => {
+  await fc.assert(fc.property(ownEntry, fc.maxSafeNat(), (entry, version) => {
     const record = decodeRecord(makeRecord(node, version, entry, entry, fakeSigner(node)).bytes)!;
     expect(record.entry).toEqual({ ...entry, node, version });
     expect([record.node, record.version, record.key]).toEqual([node, version, `${entry.service}/${entry.instance}`]);
