@@ -107,16 +107,16 @@ describe.skipIf(process.platform !== "linux")("RootWriter", () => {
   );
 
   test("the name of a sparse file stays in the root", async () => {
-    expect(await apply(sparse({ name: "../b", size: 2, map: "0,2" }, "ab"))).toEqual(["b 755 x1 ab"]);
+    expect(await apply(sparse({ name: "../b", size: 2, numblocks: 1, map: "0,2" }, "ab"))).toEqual(["b 755 x1 ab"]);
   });
 
   test.each<[string, TarEntry[] | Uint8Array]>([
     ["cut off", TAR.subarray(0, 514)],
     ["archive is cut off", TAR.subarray(0, 100)],
     ["unexpected end", gzipSync(TAR).subarray(0, 30)],
-    ["not a valid tar", Buffer.alloc(1024, "x")],
+    ["Unrecognized archive format", Buffer.alloc(1024, "x")],
     ["names no file", entries(".wh...")],
-    ["root has to be a folder", [symbolic(".", "a")]],
+    ["root has to be a folder", [symbolic("a/..", "a")]],
     ["symbolic links", [symbolic("a", "a"), { path: "a/b" }]],
     ["ENOTDIR", entries("a", "a/b")],
     ["path exceeds", entries("a".repeat(5000))],
@@ -127,9 +127,9 @@ describe.skipIf(process.platform !== "linux")("RootWriter", () => {
     ["map of the sparse file", [{ path: "a", type: "SparseFile" }]],
     ...["0,1", "0,3", "8,2", "4,1,0,1", "0,2,4", "-1,2"].map((
       map,
-    ): [string, TarEntry[]] => ["is malformed", sparse({ size: 9, map }, "ab")]),
-    ["is malformed", sparse({ realsize: 9, major: 1 }, "2\n0\n0\n".padEnd(512, "\0"))],
-    ["image exceeds", sparse({ size: IMAGE_BYTES_MAX + 1, map: "0,2" }, "ab")],
+    ): [string, TarEntry[]] => ["sparse", sparse({ size: 9, numblocks: map.split(",").length >> 1, map }, "ab")]),
+    ["sparse", sparse({ realsize: 9, major: 1, minor: 0 }, "2\n0\n0\n".padEnd(512, "\0"))],
+    ["image exceeds", sparse({ size: IMAGE_BYTES_MAX + 1, numblocks: 1, map: "0,2" }, "ab")],
   ])("a layer is refused: %s", async (message, layer) => {
     expect((await rejection(apply(layer))).message).toContain(message);
   });
