@@ -39,7 +39,8 @@ export const PACKAGE_PROBES = {
   missingBuilders: BUILD_PACKAGES.map((name) => `command -v ${name} >/dev/null || echo ${name}`).join("\n"),
   /** Not empty if the agent's user lacks subordinate ids. */
   lacksIds: `for file in ${ID_FILES}; do
-    awk -F: '$1 == "${AGENT_USER}" && $3 >= 65536' $file 2>/dev/null | grep -q . || echo $file; done`,
+    [ "$(grep -s '^${AGENT_USER}:' $file | cut -d: -f3 | sort -n | tail -n 1)" -ge 65536 ] 2>/dev/null || echo $file
+  done`,
   /** The path of bwrap, if AppArmor restricts user namespaces and has no profile for it. Two profiles would conflict. */
   restrictedBwrap: `grep -qx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && cd /etc/apparmor.d &&
     [ ! -e ${APPARMOR_FILE} ] && ! grep -qsE '^[^#]*/bwrap"? .*[{]$' ./* &&
@@ -103,7 +104,11 @@ function idsStep(): OptionalStep {
   return {
     title: `give the user ${AGENT_USER} subordinate ids, to build Dockerfiles`,
     script: `touch ${ID_FILES}
-ids=$(awk -F: -v end=100000 '$2 + $3 > end { end = $2 + $3 } END { printf "%.0f-%.0f", end, end + 65535 }' ${ID_FILES})
+first=100000
+for range in $(cut -s -d: -f2,3 ${ID_FILES} | grep -x '[0-9]*:[0-9]*' | tr : +); do
+  [ $(($range)) -le $first ] || first=$(($range))
+done
+ids=$first-$((first + 65535))
 usermod --add-subuids "$ids" --add-subgids "$ids" ${AGENT_USER}`,
     remedy: `Give it 65536 of them in ${ID_FILES.replace(" ", " and ")}`,
   };

@@ -60,6 +60,12 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     expect(stderr).not.toMatch(/does not (answer|listen)/);
   });
 
+  test("the agent's subordinate ids follow those of other users", async () => {
+    await vps.shell("echo ann:300000:65536 | tee /etc/subuid >/etc/subgid; echo cell:200000:10 >>/etc/subuid");
+    await vps.cell("setup", "root@vps");
+    expect(await vps.shell("tail -qn 1 /etc/subuid /etc/subgid")).toBe("cell:365536:65536\n".repeat(2));
+  });
+
   test("--remote asks for the password, also with a file as stdin, and says what to do without a terminal", async () => {
     vps.laptop.write("meter/meter.ts", METER);
     vps.laptop.write("meter/cell.toml", '[cell.capsid]\nwrite = ["/dev/ttyUSB0"]\n');
