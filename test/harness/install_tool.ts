@@ -10,7 +10,15 @@ export async function run(command: string[], cwd: string): Promise<string> {
   return stdout;
 }
 
-/** Makes a tool in a folder, unless it was made from the same `inputs`. Without `program` it is left out. */
+/** The interpreter for which each installer chooses wheels or compiles modules. Another version cannot load them. */
+const INTERPRETERS: Record<string, string> = { [PYTHON_VENV]: "python3", pip: "python3", npm: "node" };
+
+async function interpreterVersion(installer: string, cwd: string): Promise<string[]> {
+  const interpreter = INTERPRETERS[installer];
+  return interpreter === undefined ? [] : [await run([interpreter, "--version"], cwd)];
+}
+
+/** Makes a tool in a folder, unless the same interpreter made it from the same `inputs`. Without `program` it is left out. */
 export async function installTool(
   path: string,
   program: string,
@@ -22,7 +30,9 @@ export async function installTool(
   // Python's environment has its own path in its scripts.
   const folder = join(realpathSync(dirname(path)), basename(path));
   const stamp = join(folder, "installed");
-  const wanted = String(Bun.hash([folder, ...inputs].join("\n")));
+  const wanted = String(
+    Bun.hash([folder, ...await interpreterVersion(program, dirname(folder)), ...inputs].join("\n")),
+  );
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) return;
   console.error(`installing tools for the tests with ${program}; the first time may take minutes`);
   rmSync(folder, { recursive: true, force: true });
