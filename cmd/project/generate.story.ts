@@ -7,7 +7,11 @@ import * as t from "../../lib/schema/testing/type_builders.ts";
 import { Machine } from "../../test/harness/mod.ts";
 
 const HELLO = readFileSync(join(import.meta.dir, "../../examples/hello.ts"), "utf8");
-const hasPython = Bun.spawnSync(["sh", "-c", "python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))'"]).success;
+/** The default Python, and the distribution's, which is often older and which a node has. */
+const PYTHONS = new Set(["python3", "/usr/bin/python3"].flatMap((python) => {
+  const program = "import sys; sys.version_info >= (3, 11) and print(sys.executable)";
+  return Bun.which(python) && Bun.spawnSync([python, "-c", program]).stdout.toString().trim() || [];
+}));
 
 /** A machine with the schema document `test.json`, which has these methods. */
 function withSchema(...methods: string[]): Machine {
@@ -22,17 +26,19 @@ function writeSchema(machine: Machine, ...methods: string[]): void {
 
 const read = (machine: Machine, file: string): string => readFileSync(join(machine.folder, file), "utf8");
 
-test.concurrent.skipIf(!hasPython && skipsWithout("python3"))(
-  "a Python 3.11 program calls a service; the service, its file and its schema give the same bytes",
+test.concurrent.skipIf(PYTHONS.size === 0 && skipsWithout("python3"))(
+  "a Python program calls a service; the service, its file and its schema give the same bytes",
   async () => {
     await using machine = new Machine();
     await machine.serve("hello.ts", HELLO);
     const generated = await machine.cell(["generate", "hello", "--language", "python", "--output", "hello.py"]);
     expect(generated).toEqual({ exit: 0, stdout: "", stderr: "hello.py: 1 method, species a7474d0577529b8c\n" });
     const program = 'from hello import HelloClient as C; print(C().greet(name="Python")["greeting"])';
-    const python = (await Bun.$`python3 -c "import sys; print(sys.executable)"`.text()).trim();
-    expect(await machine.cell([program], { command: [python, "-c"] }))
-      .toEqual({ exit: 0, stdout: "Hello, Python!\n", stderr: "" });
+    expect(PYTHONS.size).toBeGreaterThan(0);
+    for (const python of PYTHONS) {
+      expect(await machine.cell([program], { command: [python, "-c"] }), python)
+        .toEqual({ exit: 0, stdout: "Hello, Python!\n", stderr: "" });
+    }
 
     machine.write("HELLO.JSON", (await machine.cell(["describe", "hello", "--json"])).stdout);
     for (const source of ["hello.ts", "HELLO.JSON"]) {

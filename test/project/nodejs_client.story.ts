@@ -51,7 +51,15 @@ const CLIENT = `import assert from "node:assert/strict";
   assert.equal(typeof await demo.call("pid"), "number");
   console.log(demo.transport);`;
 
-for (const [runtime, path] of [["Node", node!], ["Bun", process.execPath]] as const) {
+const runtimes = new Map([["Node", node!], ["Bun", process.execPath]]);
+/** A node has the Node of its distribution, which is often older than the default. */
+const SYSTEM_NODE = "/usr/bin/node";
+if (node !== SYSTEM_NODE && Bun.which(SYSTEM_NODE)) {
+  const version = Bun.spawnSync([SYSTEM_NODE, "--print", "process.versions.node"]).stdout.toString().trim();
+  if (Bun.semver.satisfies(version, ">=20")) runtimes.set("the system's Node", SYSTEM_NODE);
+}
+
+for (const [runtime, path] of runtimes) {
   withNode(`a program in ${runtime} calls, streams, cancels, balances, reconnects and wakes a service`, async () => {
     await using machine = new Machine();
     for (const args of [["new", "other", "--in", "."], ["up"], ["deploy", machine.write("demo.ts", SERVICE)]]) {
