@@ -63,6 +63,14 @@ test("a shim of pyenv gets the versions and the code that chooses among them", (
   expect(shown("pyenv/shims").read).toEqual(["pyenv/libexec", "pyenv/shims", "pyenv/versions"]);
 });
 
+test("a version of pyenv that links elsewhere is shown, unless the service could have made the link", () => {
+  lay({ "linked/shims/python3": "", "linked/versions/3.15": "-> brew/3.15", "linked/versions/old": "-> removed" });
+  lay({ "brew/3.15/bin/python3": "", "brew/3.15/lib/os.py": "", "brew/3.15/pip.conf": "" });
+  const ofManager = ["linked/shims", "linked/versions"];
+  expect(shown("linked/shims").read).toEqual(["brew/3.15/bin", "brew/3.15/lib", ...ofManager]);
+  expect(shown("linked/shims", [], [at("linked/versions")]).read).toEqual(ofManager);
+});
+
 test.each([
   ["mise", "-> mise/bin/mise"],
   ["asdf", '#!/bin/sh\nexec asdf exec "node" "$@"\n'],

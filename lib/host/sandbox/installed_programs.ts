@@ -56,8 +56,8 @@ export function installedPrograms({ commands, variables, folder, writable }: Pro
   const searchPath = variables["PATH"] ?? process.env["PATH"] ?? "";
   const closed = homePlaces();
   const isClosed = (path: string): boolean => closed.some((place) => isWithin(resolvedPath(path), place));
-  // A manager runs outside the sandbox, so it must be no file that the service could have written.
-  const mayRun = (path: string): boolean =>
+  // A manager runs outside the sandbox and its links widen it, so neither may be a file that the service could have written.
+  const isFixed = (path: string): boolean =>
     !isClosed(path) &&
     !writable.some((own) => [path, resolvedPath(path)].some((one) => isWithin(one, resolvedPath(own))));
   const PATH = searchPath.split(":").filter((entry) => isAbsolute(entry)).join(":");
@@ -75,7 +75,7 @@ export function installedPrograms({ commands, variables, folder, writable }: Pro
     if (seen.has(path)) return;
     seen.add(path);
     const manager = managerOf(path, PATH);
-    const chosen = manager !== undefined && mayRun(manager) ? askManager(manager, path, folder) : undefined;
+    const chosen = manager !== undefined && isFixed(manager) ? askManager(manager, path, folder) : undefined;
     if (chosen !== undefined) {
       chosenFolders.add(dirname(chosen));
       return addProgram(chosen);
@@ -86,6 +86,7 @@ export function installedPrograms({ commands, variables, folder, writable }: Pro
       for (const part of parts) read.add(part);
       if (parts.length === 0 && isLink) links[path] = realpathSync(path);
       else if (parts.length === 0) read.add(path);
+      linkedVersionsOf(path, isFixed).forEach(addWord);
       // A venv with copies of its interpreter has no link to the installation with the standard library.
       const base = /^home\s*=\s*(\/.*\S)/m.exec(textIfReadable(join(dirname(path), "../pyvenv.cfg")) ?? "")?.[1];
       if (base !== undefined) addWord(join(base, "python3"));
@@ -152,6 +153,19 @@ function partNames(root: string, programFolder: string): string[] {
   if (programFolder === "shims") return names.filter((name) => MANAGER_PARTS.test(name));
   if (programFolder !== "bin" || !names.some((name) => /^lib(?:64|exec)?$/.test(name))) return [];
   return [...PARTS, ...Object.entries(MARKED_PARTS).flatMap(([mark, parts]) => names.includes(mark) ? parts : [])];
+}
+
+/**
+ * The programs behind a shim of pyenv or rbenv whose version is a link to an installation elsewhere, such as Homebrew's.
+ * If the sandbox hides one, the shim silently starts another version.
+ */
+function linkedVersionsOf(shim: string, isFixed: (path: string) => boolean): string[] {
+  const folder = join(dirname(shim), "../versions");
+  if (basename(dirname(shim)) !== "shims" || !isFixed(folder)) return [];
+  return namesIfReadable(folder).flatMap((name) => {
+    const target = orElse(() => resolve(folder, readlinkSync(join(folder, name))), undefined);
+    return target === undefined || isWithin(target, folder) ? [] : join(target, "bin", basename(shim));
+  });
 }
 
 /** The words of a script's first line: its interpreter, and with `env` the program that this starts. */
