@@ -3,7 +3,7 @@ import { PYTHON_VENV } from "../../lib/base/testing/mod.ts";
 import { installTool, run } from "../harness/install_tool.ts";
 import { REQUIREMENTS, TOOLS } from "./tools.ts";
 
-const UV = "uv==0.8.22";
+const UV = "uv==0.14.1";
 
 await installTool(TOOLS, PYTHON_VENV, [UV, ...REQUIREMENTS], async (folder) => {
   await run(["python3", "-m", "venv", folder], folder);

@@ -4,4 +4,4 @@ import { join } from "node:path";
 export const TOOLS: string = join(import.meta.dir, "../../node_modules/.cache/platform-tools");
 
 /** The dependencies of the FastAPI project. */
-export const REQUIREMENTS: readonly string[] = ["fastapi==0.115.6", "pydantic==2.10.4", "uvicorn==0.34.0"];
+export const REQUIREMENTS: readonly string[] = ["fastapi==0.171.0", "pydantic==2.14.4", "uvicorn==0.59.1"];
