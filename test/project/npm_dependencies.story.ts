@@ -4,7 +4,7 @@
  * @network npm downloads the packages.
  */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
-import { copyFileSync, readFileSync, renameSync, symlinkSync } from "node:fs";
+import { copyFileSync, cpSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import { NodeMachine } from "../agent/harness/mod.ts";
@@ -60,12 +60,17 @@ describe.skipIf("why" in installed && skipsWithout(`packages from npm (${install
       expect(await machine.call<string>("sharp", "check")).toBe(`2: ${sharp.expected}`);
     });
 
-    test("better-sqlite3 is refused by name, and nothing is deployed", async () => {
+    test("better-sqlite3 without an addon is refused by name, and nothing is deployed", async () => {
       await using machine = await machineWithProject();
+      const sqlite = "node_modules/better-sqlite3";
+      cpSync(join(machine.folder, "project", sqlite), join(machine.folder, "project/bare", sqlite), {
+        recursive: true,
+        filter: (path) => !path.endsWith(".node"),
+      });
       const source = `import Database from "better-sqlite3";
       export function open(): string { return String(new Database(":memory:").name); }`;
-      const { exit, stderr } = await machine.cell(["deploy", machine.write("project/notes.ts", source)]);
-      expect([exit, stderr]).toEqual([1, expect.stringMatching(/packing better-sqlite3: .*bun:sqlite/)]);
+      const { exit, stderr } = await machine.cell(["deploy", machine.write("project/bare/notes.ts", source)]);
+      expect([exit, stderr]).toEqual([1, expect.stringMatching(/packing better-sqlite3: .*version 13.*bun:sqlite/)]);
       expect((await machine.status()).services).toEqual([]);
     });
 

@@ -28,6 +28,11 @@ export const REAL_SERVICES: { readonly [name: string]: RealService } = {
       return [await bcrypt.compare("secret", hash), await bcrypt.compare("other", hash)].join(" ");`,
     expected: "true false",
   },
+  "better-sqlite3": {
+    head: `import Database from "better-sqlite3";`,
+    body: `return String(new Database(":memory:").prepare("select 6 * 7").pluck().get());`,
+    expected: "42",
+  },
   "pdfkit": {
     head: `import PDFDocument from "pdfkit";`,
     body: `const document = new PDFDocument();
@@ -82,11 +87,13 @@ export const REAL_SERVICES: { readonly [name: string]: RealService } = {
     expected: "too_small",
   },
   "pino": {
-    head: `import { readFileSync, rmSync } from "node:fs";
+    head: `import { readFileSync, rmSync, writeFileSync } from "node:fs";
       import { once } from "node:events";
       import { resolve } from "node:path";
       import pino from "pino";`,
     body: `const destination = resolve("pino-" + process.pid + ".txt");
+      // The thread can be ready before it has opened the file.
+      writeFileSync(destination, "");
       const options = { destination, colorize: false, ignore: "time,pid,hostname" };
       const transport = pino.transport({ target: "pino-pretty", options });
       await once(transport, "ready");

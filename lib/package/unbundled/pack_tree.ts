@@ -26,7 +26,7 @@ import { assertSize, listed } from "./tree_size.ts";
 import { TrialStarts } from "./npm_trial_start.ts";
 import { trialPaths } from "./trial_paths.ts";
 
-/** The most commonly used npm package that Bun cannot load, because its native addon is written against V8. */
+/** A common npm package that Bun cannot load before its version 13, because the native addon was written against V8. */
 const SQLITE = "better-sqlite3";
 /** The errors of a write to a stored package, under bubblewrap and under Landlock. */
 const READ_ONLY = /\b(?:EROFS|EACCES)\b/;
@@ -209,7 +209,8 @@ function addonsOf(folder: string, { content }: NeededFiles): string[] {
 
 function unloadable(name: string, why: string): CellError {
   const advice = name === SQLITE
-    ? 'To run the program unchanged in Node, set [cell] command = ["node", "FILE"], as cell import does. ' +
+    ? `Install version 13 or later (npm install ${SQLITE}@latest). ` +
+      'To run the program unchanged in Node, set [cell] command = ["node", "FILE"], as cell import does. ' +
       'The runtime has SQLite with the same kind of interface: import { Database } from "bun:sqlite"'
     : `Install it again (npm rebuild ${name}). An addon has to use Node-API, and not the interfaces of V8`;
   return new CellError("FAILED_PRECONDITION", `packing ${name}: it does not load in this runtime: ${why}. ${advice}`);
