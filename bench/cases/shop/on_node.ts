@@ -20,7 +20,7 @@ export async function startOnNode(
 ): Promise<RunningShop> {
   const peer = cachedPeerFolder(context, "shop");
   await runTool(["npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"], peer);
-  const node = await condaProgram("node", "nodejs=24");
+  const node = await condaProgram("node", "nodejs=26");
   const cwd = context.resources.temporaryDirectory();
   await bundleServices(peer, shop.folder, cwd);
   await runTool([process.execPath, join(shop.folder, "orders/migrate.ts")], cwd);
