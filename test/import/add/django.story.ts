@@ -17,7 +17,7 @@ import { lacksImages, useStandIn } from "./images.ts";
 
 const SETTINGS_MODULE = 'import os, sys\nos.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")\n';
 const SITE = {
-  "requirements.txt": "django==5.2.7\ndj-database-url==3.0.1\npsycopg[binary]==3.2.10\n",
+  "requirements.txt": "django==6.1.4\ndj-database-url==3.2.0\npsycopg[binary]==3.3.11\n",
   "manage.py": `${SETTINGS_MODULE}from django.core.management import execute_from_command_line as run\nrun(sys.argv)\n`,
   "shop/__init__.py": "",
   "shop/wsgi.py":

@@ -6,7 +6,7 @@
 import { installTool, run } from "../../../harness/install_tool.ts";
 import { CONDA_PACKAGES, toolFolder } from "./tools.ts";
 
-const MONGODB_CLIENT = "mongodb@6.22.0";
+const MONGODB_CLIENT = "mongodb@8.0.0";
 
 for (const [name, spec] of Object.entries(CONDA_PACKAGES)) {
   await installTool(toolFolder(name as keyof typeof CONDA_PACKAGES), "micromamba", [spec], async (folder) => {
