@@ -32,7 +32,7 @@ import { unionCodec, unionType } from "./go_unions.ts";
 
 export { goModels } from "./go_models.ts";
 
-/** The generator of clients for Go 1.23 or later. */
+/** The generator of clients for Go 1.27 or later. */
 export const go: Language = {
   name: "go",
   aliases: ["golang"],

@@ -45,7 +45,7 @@ const BY_FUNCTION = [
 
 test.skipIf(lacksTools("go"))("the values of a Go client can be written as JSON", async () => {
   await using machine = new Machine();
-  machine.write("go.mod", "module program\n\ngo 1.23\n");
+  machine.write("go.mod", "module program\n\ngo 1.27\n");
   machine.write("staff/staff.go", generateClient(SCHEMA, go).text);
   machine.write(
     "main.go",

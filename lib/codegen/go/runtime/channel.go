@@ -38,7 +38,7 @@ type channel struct {
 }
 
 func newChannel(service, species, types, positions string, options []ClientOption) *channel {
-	ch := &channel{locator: locator{service: service, species: species}, types: types, dialing: make(chan struct{}, 1)}
+	ch := &channel{service: service, species: species, types: types, dialing: make(chan struct{}, 1)}
 	ch.positions = positions
 	ch.life, ch.end = context.WithCancelCause(context.Background())
 	for _, option := range options {

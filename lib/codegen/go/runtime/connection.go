@@ -208,8 +208,7 @@ func (c *connection) end(cause error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.isLeaving.Store(true)
-	var broken violation
-	if errors.As(cause, &broken) {
+	if broken, ok := errors.AsType[violation](cause); ok {
 		payload, _ := pack[any](map[string]any{"reason": "protocol", "message": string(broken)}, "goaway", writeAny)
 		c.out.send(header{kind: kindGoaway}, payload)
 		c.failure = newError(ErrInternal, "%s broke the protocol: %s", c.service, broken)

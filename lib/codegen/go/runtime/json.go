@@ -76,7 +76,7 @@ func jsonableStruct(value reflect.Value) any {
 		// omitempty and omitzero leave out a field that stays nil.
 		isOmitted := strings.Contains(field.Tag.Get("json"), ",omit")
 		if original := value.Field(index); !isOmitted || !original.IsZero() {
-			copied.Field(index).Set(reflect.ValueOf(Ptr(jsonable(original))))
+			copied.Field(index).Set(reflect.ValueOf(new(jsonable(original))))
 		}
 	}
 	return copied.Interface()

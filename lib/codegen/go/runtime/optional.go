@@ -5,9 +5,6 @@ import (
 	"reflect"
 )
 
-// Ptr returns a pointer to the value, for optional fields and arguments.
-func Ptr[T any](value T) *T { return &value }
-
 // Maybe is a value that may be absent, null, or there. The zero Maybe is absent.
 type Maybe[T any] struct {
 	value  *T
@@ -34,7 +31,7 @@ func (m Maybe[T]) IsNull() bool { return m.isNull }
 // IsAbsent reports whether m is neither null nor holds a value.
 func (m Maybe[T]) IsAbsent() bool { return m.value == nil && !m.isNull }
 
-// MarshalJSON writes the value, or null. A struct leaves out an absent Maybe from Go 1.24 on.
+// MarshalJSON writes the value, or null. A struct leaves out an absent Maybe.
 func (m Maybe[T]) MarshalJSON() ([]byte, error) { return json.Marshal(m.value) }
 
 // UnmarshalJSON reads a value or null.
@@ -73,7 +70,7 @@ func readPointer[T any](read func(*reader) T) func(*reader) *T {
 		if r.takeNil() {
 			return nil
 		}
-		return Ptr(read(r))
+		return new(read(r))
 	}
 }
 
@@ -108,5 +105,5 @@ func writeRequired[T any](write func(*writer, T)) func(*writer, *T) {
 }
 
 func readRequired[T any](read func(*reader) T) func(*reader) *T {
-	return func(r *reader) *T { return Ptr(read(r)) }
+	return func(r *reader) *T { return new(read(r)) }
 }

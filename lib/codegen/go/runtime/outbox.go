@@ -59,8 +59,7 @@ func (o *outbox) writeAtOnce() {
 	case count < len(o.pending):
 		o.pending = o.pending[count:]
 		o.isFlushing = true
-		o.flusher.Add(1)
-		go o.flush()
+		o.flusher.Go(o.flush)
 	case cap(o.pending) > keptBufferBytesMax:
 		o.pending = nil
 	default:
@@ -71,7 +70,6 @@ func (o *outbox) writeAtOnce() {
 // flush writes until nothing is pending. A failed write does not end the
 // connection: the reader does that, since a goaway may still be waiting.
 func (o *outbox) flush() {
-	defer o.flusher.Done()
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	for len(o.pending) > 0 && !o.isBroken {

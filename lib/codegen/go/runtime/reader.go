@@ -26,7 +26,7 @@ type reader struct {
 
 // unpack decodes a whole message. Its error is INVALID_ARGUMENT and begins with the place.
 func unpack[T any](bytes []byte, place string, read func(*reader) T) (value T, _ *CellError) {
-	r := &reader{trail: trail{root: place}, bytes: bytes}
+	r := &reader{root: place, bytes: bytes}
 	refused := attempt(func() {
 		whole := read(r)
 		if left := len(bytes) - r.position; left > 0 {

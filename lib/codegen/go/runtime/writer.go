@@ -22,7 +22,7 @@ type writer struct {
 
 // pack encodes one value. Its error is INVALID_ARGUMENT and begins with the place.
 func pack[T any](value T, place string, write func(*writer, T)) ([]byte, *CellError) {
-	w := &writer{trail: trail{root: place}, bytes: make([]byte, 0, 64)}
+	w := &writer{root: place, bytes: make([]byte, 0, 64)}
 	refused := attempt(func() { write(w, value) })
 	return w.bytes, refused.toError()
 }

@@ -27,13 +27,13 @@ function methodTable(model: Model): string {
   return `\nvar SuiteMethods = map[string]SuiteMethod{\n${entries.join("")}}\n`;
 }
 
-/** Go. With `go 1.23` in go.mod, the compiler refuses newer syntax and `go vet` newer library functions. */
+/** Go. With `go 1.27` in go.mod, the compiler refuses newer syntax and `go vet` newer library functions. */
 export const driver: Driver = {
   language: "go",
   tools: ["go", "gofmt"],
   ownCases: source("program/own_cases.go").match(/(?<=^\t")[^"]+(?=": func)/gm)!,
   async build({ folder, root, models, generate, write, run }) {
-    write("go.mod", "module program\n\ngo 1.23\n");
+    write("go.mod", "module program\n\ngo 1.27\n");
     for (const file of readdirSync(join(import.meta.dir, "program"))) write(file, source(`program/${file}`));
     const clients = await Promise.all(CLIENTS.map((client) => {
       const bridge = source("bridge/bridge.go").replace("package bridge", `package ${client}`);

@@ -140,9 +140,7 @@ func (s *session) load(threads int) {
 	var running sync.WaitGroup
 	failures := make(chan error, threads+1)
 	for thread := range threads {
-		running.Add(1)
-		go func() {
-			defer running.Done()
+		running.Go(func() {
 			for index := 0.0; index == 0 || !isStopped.Load(); index++ {
 				sum, err := client.Add(context.Background(), float64(thread), index)
 				if err == nil && sum != float64(thread)+index {
@@ -154,7 +152,7 @@ func (s *session) load(threads int) {
 				}
 				calls.Add(1)
 			}
-		}()
+		})
 	}
 	s.unload = func() (any, error) {
 		isStopped.Store(true)

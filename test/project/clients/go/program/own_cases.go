@@ -69,13 +69,13 @@ var ownCases = map[string]func(user){
 		ada := types.Person{
 			Name:      "Ada",
 			Born:      time.Date(1815, 12, 10, 1, 2, 3, 4e6, time.UTC),
-			Addresses: []types.Address{{Street: "a", City: types.Ptr("London")}, {Street: "b", Country: types.Ptr("")}},
+			Addresses: []types.Address{{Street: "a", City: new("London")}, {Street: "b", Country: new("")}},
 			Contact:   &types.PersonContact{Email: "ada@example.org", Phones: []string{}},
 		}
 		expectEqual(must(u.types.Person(u.ctx, ada)), ada)
 		expectEqual(must(u.types.List(u.ctx, nil)), []string{})
 		expectEqual(must(u.types.Sum(u.ctx, "kg", nil, 1, 2)), types.SumResult{Unit: "kg", Total: 3})
-		expectEqual(must(u.types.Sum(u.ctx, "g", types.Ptr(10.0), 1, 2)).Total, 30.0)
+		expectEqual(must(u.types.Sum(u.ctx, "g", new(10.0), 1, 2)).Total, 30.0)
 		expectEqual(must(u.types.Mirror(u.ctx, types.Point{X: 1, Y: -2})), types.Point{X: -1, Y: 2})
 	},
 	"unions and enums": func(u user) {
