@@ -8,7 +8,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "buildah": ["buildah"],
   "busybox-static": ["busybox"],
   "chromium": ["chromium"],
-  "clang-format-14": ["clang-format-14"],
+  "clang-format-22": ["clang-format-22"],
   "crun": ["crun"],
   "curl": ["curl"],
   "default-jdk-headless": ["java", "javac"],

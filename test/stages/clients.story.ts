@@ -6,7 +6,8 @@ import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { stageVariables } from "../../lib/host/home/mod.ts";
 import type { InstanceSandbox } from "../../lib/service/agent_api/mod.ts";
 import { ClusterNode } from "../harness/mod.ts";
-import { CLIENT_PROGRAMS, HELLO, PRINTED } from "../release/fixtures/client_programs.ts";
+import { UPGRADED_PROGRAMS } from "../project/clients/upgraded_programs.ts";
+import { HELLO, PRINTED } from "../release/fixtures/client_programs.ts";
 
 setDefaultTimeout(4 * MINUTE);
 
@@ -28,7 +29,7 @@ beforeAll(async () => {
 });
 afterAll(() => node[Symbol.asyncDispose]());
 
-for (const { language, tools, client, file, source, command } of CLIENT_PROGRAMS) {
+for (const { language, tools, client, file, source, command } of UPGRADED_PROGRAMS) {
   test.skipIf(lacksTools(...tools))(
     `a client in ${language} calls its stage, unless the service is shared, and adds a prefix`,
     async () => {

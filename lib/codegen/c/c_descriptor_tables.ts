@@ -142,5 +142,5 @@ function outcomeCode({ possible, keeping }: Outcome): string {
 }
 
 function variantsCode(variants: readonly number[]): string {
-  return `{${variants.length === 0 ? "NULL" : `(const uint16_t[]){${variants.join(", ")}}`}, ${variants.length}}`;
+  return `{${variants.length === 0 ? "nullptr" : `(const uint16_t[]){${variants.join(", ")}}`}, ${variants.length}}`;
 }

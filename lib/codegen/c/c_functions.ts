@@ -99,7 +99,7 @@ export function methodFunctions(method: Operation, types: CTypes): CFunction[] {
     `${declared(returns, name)}(${[`${types.clientName} *client`, ...declarations, ...last].join(", ")})`;
   const place = (variable: string): string[] =>
     isUnit(result) ? [] : [`${types.type(result)} ${isCopied(result) ? "*" : "**"}${variable}`];
-  const passed = (variable: string): string => isUnit(result) ? "NULL" : variable;
+  const passed = (variable: string): string => isUnit(result) ? "nullptr" : variable;
   if (!method.isResultStream) {
     const call = `return cell__call_once(client, ${table}, ${args}, ${passed("result")}, error);`;
     return [{ doc, signature: signature("cell_code", ...place("result"), ERROR), body: [statements, call], helper }];
@@ -133,13 +133,13 @@ function parametersOf({ params, index: methodIndex }: Operation, types: CTypes) 
       case "omitted":
         return [undefined, '""'];
       case "flag":
-        return [`bool ${name}`, `${name} ? "" : NULL`];
+        return [`bool ${name}`, `${name} ? "" : nullptr`];
       case "value":
         return [`${types.type(shape)} ${name}`, `&${name}`];
       case "pointer":
         return [`const ${types.type(shape)} *${name}`, name];
       case "source":
-        return [`cell_next (*${name})(void *context, ${types.type(param.shape)} *item), void *context`, "NULL"];
+        return [`cell_next (*${name})(void *context, ${types.type(param.shape)} *item), void *context`, "nullptr"];
     }
   });
   const caller = `${types.prefix}__next_${methodIndex}`;
@@ -149,7 +149,7 @@ function parametersOf({ params, index: methodIndex }: Operation, types: CTypes) 
       params.length > 0 && `const void *cell__args[] = {${parts.map(([, pointer]) => pointer).join(", ")}};`,
       source && `cell__source cell__from = {${caller}, (void (*)(void))${names[params.indexOf(source)]}, context};`,
     ],
-    args: `${params.length > 0 ? "cell__args" : "NULL"}, ${source ? "&cell__from" : "NULL"}`,
+    args: `${params.length > 0 ? "cell__args" : "nullptr"}, ${source ? "&cell__from" : "nullptr"}`,
     described: params.flatMap((param, index) => {
       const about = [...param.doc.lines, ...absenceOf(param)];
       return about.length > 0 && parts[index]![0] !== undefined ? [`@param ${names[index]} ${about.join(" ")}`] : [];

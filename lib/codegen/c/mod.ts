@@ -1,5 +1,5 @@
 /**
- * Clients in C11: one header, with its implementation behind the macro `PREFIX_IMPLEMENTATION`.
+ * Clients in C23: one header, with its implementation behind the macro `PREFIX_IMPLEMENTATION`.
  *
  * **Tables instead of code.** The generator describes each struct by its offsets, and the runtime's one encoder and one
  * decoder follow these tables. So the code that parses untrusted bytes is the same for every schema, and is checked
@@ -32,7 +32,7 @@ export { embeddedBoundsOf, embeddedC } from "./embedded/embedded_client.ts";
 /** The generator of C clients. */
 export const c: Language = {
   name: "c",
-  aliases: ["c11", "h"],
+  aliases: ["c23", "h"],
   extension: ".h",
   lineComment: "//",
   hasPackages: true,

@@ -1,5 +1,5 @@
 /**
- * Clients in Rust 1.75: one module, on the standard library alone and without `unsafe`.
+ * Clients in Rust 1.100, edition 2024: one module, on the standard library alone and without `unsafe`.
  *
  * The file has two private modules, `service` and `runtime`, and exports their public names. It has no inner attribute,
  * so `mod hello;` and `include!` both take it. Two clients in one program are two modules that share nothing.

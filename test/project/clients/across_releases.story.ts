@@ -3,8 +3,8 @@ import { dirname, join } from "node:path";
 import { MINUTE } from "../../../lib/base/mod.ts";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode } from "../../harness/mod.ts";
-import { CLIENT_PROGRAMS } from "../../release/fixtures/client_programs.ts";
 import { FIRST, GROWN, OLDER_CALLERS, SWAPPED } from "./services/older_callers.ts";
+import { UPGRADED_PROGRAMS } from "./upgraded_programs.ts";
 
 setDefaultTimeout(5 * MINUTE);
 
@@ -31,7 +31,7 @@ async function savedBy(service: string): Promise<unknown> {
   return JSON.parse(JSON.parse((await node.ok(["call", service, "report"])).stdout));
 }
 
-for (const { language, tools, file, command } of CLIENT_PROGRAMS) {
+for (const { language, tools, file, command } of UPGRADED_PROGRAMS) {
   test.skipIf(lacksTools(...tools))(
     `an older caller in ${language} erases no field, and swaps no arguments`,
     async () => {

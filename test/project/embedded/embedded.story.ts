@@ -89,11 +89,11 @@ test.skipIf(lacksTools("arm-none-eabi-gcc", "qemu-system-arm"))(
   },
 );
 
-test.skipIf(lacksTools("clang-format-14"))("the C files are formatted", async () => {
+test.skipIf(lacksTools("clang-format-22"))("the C files are formatted", async () => {
   const files = [import.meta.dir, join(ROOT, "lib/codegen/c/embedded/runtime")]
     .flatMap((folder) => readdirSync(folder).filter((file) => /\.[ch]$/.test(file)).map((file) => join(folder, file)));
   await inFolder(
-    "clang-format-14",
+    "clang-format-22",
     "--dry-run",
     "--Werror",
     `--style=file:${ROOT}/lib/codegen/c/.clang-format`,

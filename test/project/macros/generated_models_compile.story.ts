@@ -17,7 +17,7 @@ test.skipIf(lacksTools("go"))(
   async () => {
     const json = '{"absent":{"b":null,"c":null,"f":1},"bounds":{"int":1,"big":"18446744073709551615","unique":[],' +
       '"pair":"ab","some":{"123":true},"few":{"a":0}},"literals":{"mixed":["auto",0,1,true,"2"]}}';
-    writeFileSync(join(go.folder, "go.mod"), "module models\n\ngo 1.24\n");
+    writeFileSync(join(go.folder, "go.mod"), "module models\n\ngo 1.27\n");
     writeFileSync(
       join(go.folder, "main.go"),
       `package main
@@ -45,7 +45,7 @@ test.skipIf(lacksTools("rustc"))("Rust: modules of one crate", async () => {
   const modules = rust.paths.map((path) => `mod ${path.replace(".rs", "")};\n`).join("");
   const use = "pub fn empty() -> bool { catalogue::Catalogue::default().person.is_none() }\n";
   writeFileSync(join(rust.folder, "lib.rs"), modules + use);
-  await run(["rustc", "--edition=2021", "--crate-type=lib", "--emit=metadata", "-Dwarnings", "lib.rs"], rust.folder);
+  await run(["rustc", "--edition=2024", "--crate-type=lib", "--emit=metadata", "-Dwarnings", "lib.rs"], rust.folder);
 }, SLOW_MS);
 
 test.skipIf(lacksTools("javac"))("Java: classes of one package", async () => {
@@ -56,7 +56,7 @@ test.skipIf(lacksTools("cc"))("C: headers of one file, each included twice", asy
   const includes = c.paths.map((path) => `#include "${path}"\n`).join("");
   writeFileSync(join(c.folder, "main.c"), `${includes}${includes}Order order = {.item = {Order_ORDER_ITEM_KIND_B}};\n`);
   await run(
-    ["cc", "-std=c11", "-Wall", "-Wextra", "-Wpedantic", "-Werror", "-fsyntax-only", "-I.", "main.c"],
+    ["cc", "-std=c23", "-Wall", "-Wextra", "-Wpedantic", "-Werror", "-fsyntax-only", "-I.", "main.c"],
     c.folder,
   );
 }, SLOW_MS);

@@ -45,7 +45,7 @@ static cell_error *cell__make_item(const cell__call *call, cell_next *next, cell
     bool is_encoded = *next != CELL_NEXT_ITEM || cell__encode(item, call->method->upload, value, service, &refusal);
     free(value);
     if (!is_encoded) return cell__invalid(call, "item", &refusal);
-    if (*next == CELL_NEXT_ITEM || *next == CELL_NEXT_END || *next == CELL_NEXT_LATER) return NULL;
+    if (*next == CELL_NEXT_ITEM || *next == CELL_NEXT_END || *next == CELL_NEXT_LATER) return nullptr;
     return cell__fail(CELL_CANCELLED, "the function of the stream parameter cancelled the call");
 }
 
@@ -53,7 +53,7 @@ static cell_error *cell__make_item(const cell__call *call, cell_next *next, cell
 static cell_error *cell__upload(cell__call *call) {
     cell__link *link = &call->connection->link;
     size_t bytes_max = call->connection->message_bytes_max;
-    cell__buffer item = {0};
+    cell__buffer item = {};
     cell_next next = CELL_NEXT_END;
     cell__unlock_pool(call->caller.pool);
     cell_error *error = cell__make_item(call, &next, &item);
@@ -61,7 +61,7 @@ static cell_error *cell__upload(cell__call *call) {
     call->has_taken_item |= next != CELL_NEXT_LATER;
     if (!error && item.length > bytes_max) error = cell__too_large("an item", item.length, bytes_max);
     if (!error && next != CELL_NEXT_LATER) {
-        cell__send_item(&link->session, &call->exchange, next == CELL_NEXT_ITEM ? &item : NULL);
+        cell__send_item(&link->session, &call->exchange, next == CELL_NEXT_ITEM ? &item : nullptr);
         cell__flush(link);
         cell__transfer(link);
     } else if (!error && !cell__is_ready(&call->exchange)) {
@@ -105,9 +105,9 @@ static void cell__end_attempt(cell__call *call) {
 // Makes the call, and repeats it while that is safe. Waits for its result or its first item.
 static cell_error *cell__begin(cell__call *call, cell__message **first) {
     const cell__caller *caller = &call->caller;
-    cell__absence absence = {0};
+    cell__absence absence = {};
     bool may_have_run = false;
-    cell_error *error = NULL;
+    cell_error *error = nullptr;
     if (call->method->upload || call->method->has_result_stream) cell__need_keeper(caller->pool);
     for (int attempts = 1; !error;) {
         // A call that has taken items cannot be repeated, so it must not miss a goaway that has arrived.
@@ -144,7 +144,7 @@ static cell_error *cell__hand_over(const cell__call *call, const cell__message *
         memcpy(place, method->is_result_copied ? value : &value,
                method->is_result_copied ? method->result->size : sizeof value);
     if (!place || method->is_result_copied) cell_free(value);
-    return NULL;
+    return nullptr;
 }
 
 static void cell__clear_result(const cell__method *method, void *place) {
@@ -164,12 +164,12 @@ static void cell__prepare(cell__call *call, cell__handle *handle, const cell__me
 // Gets the result or the next item. Returns whether there was one; if not, the call is over.
 static bool cell__step(cell__call *call, void *place, cell_error **error) {
     cell__pool *pool = call->caller.pool;
-    cell__message *message = NULL;
+    cell__message *message = nullptr;
     *error = call->refusal;
-    call->refusal = NULL;
+    call->refusal = nullptr;
     if (!*error && !call->is_over && cell__is_inherited(call->caller.handle))
         *error = cell__inherited(pool, call->has_begun);
-    call->is_over |= *error != NULL;
+    call->is_over |= *error != nullptr;
     if (call->is_over) return false;
     cell__lock_pool(pool);
     if (!call->has_begun) {
@@ -201,7 +201,7 @@ CELL_FUNCTION cell_code cell__client_connect(void *client, cell_error **error) {
     if (!client) return cell__report(CELL__NO_MEMORY, error);
     cell__caller caller = cell__caller_of(client);
     if (cell__is_inherited(client)) return cell__report(cell__inherited(caller.pool, false), error);
-    cell__connection *connection = NULL;
+    cell__connection *connection = nullptr;
     cell__lock_pool(caller.pool);
     cell_error *failure = cell__not_started(cell__acquire(&caller, &connection));
     cell__release(caller.pool, &connection);
@@ -221,8 +221,8 @@ CELL_FUNCTION cell_code cell__call_once(void *client, const cell__method *method
 
 CELL_FUNCTION void *cell__stream_open(void *client, const cell__method *method, const void *const *args,
                                       const cell__source *source) {
-    cell__call *call = client ? malloc(sizeof *call) : NULL;
-    if (!call) return NULL;
+    cell__call *call = client ? malloc(sizeof *call) : nullptr;
+    if (!call) return nullptr;
     cell__prepare(call, client, method, args, source);
     if (cell__is_inherited(client)) return call;
     cell__lock_pool(call->caller.pool);

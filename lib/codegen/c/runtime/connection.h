@@ -40,7 +40,7 @@ static cell__caller cell__caller_of(cell__handle *handle) {
 static cell_error *cell__interruption(const cell__caller *caller) {
     if (caller->pool->is_closed) return cell__closed(caller->pool);
     if (caller->handle->is_cancelled) return cell__fail(CELL_CANCELLED, "the call was cancelled");
-    if (caller->deadline == CELL__NEVER || cell__now() < caller->deadline) return NULL;
+    if (caller->deadline == CELL__NEVER || cell__now() < caller->deadline) return nullptr;
     return cell__fail(CELL_DEADLINE_EXCEEDED, "%s did not answer within %" PRIu32 " ms", caller->pool->name,
                       caller->handle->timeout_ms);
 }
@@ -71,19 +71,19 @@ static cell_error *cell__request(const cell__caller *caller, cell__connection *c
     request.kind = CELL__REQUEST;
     cell__open(session, exchange, request, metadata, args);
     cell__flush(&connection->link);
-    return NULL;
+    return nullptr;
 }
 
 // Cancels an exchange if it is open, and frees what it holds.
 static void cell__forget(cell__connection *connection, cell__exchange *exchange) {
     if (exchange->is_open) {
-        cell__cancel(&connection->link.session, exchange, NULL);
+        cell__cancel(&connection->link.session, exchange, nullptr);
         cell__flush(&connection->link);
         cell__notify(&connection->link);
     }
     while (exchange->first) free(cell__take(&connection->link.session, exchange));
     cell_free(exchange->error);
-    *exchange = (cell__exchange){0};
+    *exchange = (cell__exchange){};
 }
 
 // Whether a caller has something to take, or nothing to wait for any more.
@@ -95,16 +95,16 @@ static bool cell__is_ready(const cell__exchange *exchange) {
 static cell_error *cell__collect(cell__connection *connection, cell__exchange *exchange, cell__message **message) {
     *message = cell__take(&connection->link.session, exchange);
     cell__flush(&connection->link);
-    cell_error *error = *message ? NULL : exchange->error;
-    if (error) exchange->error = NULL;
+    cell_error *error = *message ? nullptr : exchange->error;
+    if (error) exchange->error = nullptr;
     return error;
 }
 
 // Makes a call of the runtime's own, whose answer is a value without a type.
 static cell_error *cell__ask(const cell__caller *caller, cell__connection *connection, cell__header request,
                              const cell__buffer *args, cell_value **answer) {
-    cell__exchange exchange = {0};
-    cell__message *message = NULL;
+    cell__exchange exchange = {};
+    cell__message *message = nullptr;
     cell_error *error = args->has_failed ? CELL__NO_MEMORY
                                          : cell__request(caller, connection, &exchange, request,
                                                          (cell_bytes){args->data, args->length});
@@ -113,7 +113,7 @@ static cell_error *cell__ask(const cell__caller *caller, cell__connection *conne
     }
     if (!error) error = cell__collect(connection, &exchange, &message);
     cell__forget(connection, &exchange);
-    *answer = NULL;
+    *answer = nullptr;
     if (message) error = cell__decode_unknown(message->data, message->length, answer);
     free(message);
     if (error || *answer) return error;
@@ -136,7 +136,7 @@ static cell_error *cell__greet(const cell__caller *caller, cell__connection *con
     connection->calls_max = cell__count_in(hello, "connectionCallsMax", SIZE_MAX);
     if (connection->calls_max == 0) connection->calls_max = 1;
     cell_free(hello);
-    if (version == CELL__PROTOCOL_VERSION) return NULL;
+    if (version == CELL__PROTOCOL_VERSION) return nullptr;
     return cell__fail(CELL_FAILED_PRECONDITION, "%s speaks version %zu of the protocol, this client %d",
                       caller->pool->name, version, CELL__PROTOCOL_VERSION);
 }
@@ -145,10 +145,10 @@ static cell_error *cell__greet(const cell__caller *caller, cell__connection *con
 static cell_error *cell__address(const cell__caller *caller, cell__connection *connection, const cell__method *method,
                                  cell_bytes types, cell__header *request) {
     *request = (cell__header){.method = method->index, .last8 = method->gene};
-    if (connection->is_own_species) return NULL;
+    if (connection->is_own_species) return nullptr;
     uint32_t *known = &connection->negotiated[method->index];
     if (*known == 0) {
-        cell__buffer args = {0};
+        cell__buffer args = {};
         cell_value *answer;
         cell__append(&args, method->signature.data, method->signature.length);
         cell__append(&args, types.data, types.length);
@@ -162,5 +162,5 @@ static cell_error *cell__address(const cell__caller *caller, cell__connection *c
         *known = (uint32_t)index + 1;
     }
     request->method = (uint16_t)(*known - 1);
-    return NULL;
+    return nullptr;
 }

@@ -57,7 +57,7 @@ static char *cell__make_items(cell__decoder *d, const cell__type *type, size_t c
     size_t counted = type->kind == CELL__OF_LIST && cell__is_small(type->fields->type) ? 0 : count;
     if (counted > d->elements_left) {
         cell__refuse(d->r.refusal, "expected at most %d elements in one message, found more", CELL__ELEMENTS_MAX);
-        return NULL;
+        return nullptr;
     }
     d->elements_left -= counted;
     char *items = cell__allocate(&d->arena, count, type->item_size);
@@ -72,7 +72,7 @@ static bool cell__read_items(cell__decoder *d, const cell__type *list, size_t fi
     for (size_t index = first; item && index < count; index++, item += list->item_size) {
         if (!cell__read(d, list->fields->type, item)) return cell__at_index(d->r.refusal, index);
     }
-    return item != NULL;
+    return item != nullptr;
 }
 
 static bool cell__read_entry(cell__decoder *d, const cell__type *map, char *entry) {
@@ -124,8 +124,8 @@ static bool cell__read_object(cell__decoder *d, const cell__type *type, size_t c
     cell__reader start = d->r;
     uint8_t seen[CELL__PROPERTIES_MAX / 8];
     memset(seen, 0, (type->count + 7) / 8);
-    const cell__type *map = type->others ? type->others->type : NULL;
-    char *others = map ? cell__make_items(d, map, count, value + type->others->value) : NULL;
+    const cell__type *map = type->others ? type->others->type : nullptr;
+    char *others = map ? cell__make_items(d, map, count, value + type->others->value) : nullptr;
     if (map && !others) return false;
     size_t other_count = 0, skipped = 0;
     for (size_t left = count, next = 0; left > 0; left--) {
@@ -317,5 +317,5 @@ static void *cell__decode(const uint8_t *message, size_t length, const cell__typ
         cell__refuse(refusal, "expected the message to end here, found %zu more bytes", d.r.left);
     }
     cell_free(value);
-    return NULL;
+    return nullptr;
 }

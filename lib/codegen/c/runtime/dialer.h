@@ -46,7 +46,7 @@ static cell_error *cell__pause(const cell__caller *caller, int64_t duration) {
 static cell_error *cell__wait_for_service(const cell__caller *caller, cell__absence *absence, cell_error *last) {
     if (cell__absent_for(absence) >= CELL__ABSENCE_MAX && caller->deadline == CELL__NEVER) return last;
     cell_error *stop = cell__pause(caller, absence->pause);
-    cell_error *error = stop ? cell__fail(stop->code, "%s: %s", stop->message, last->message) : NULL;
+    cell_error *error = stop ? cell__fail(stop->code, "%s: %s", stop->message, last->message) : nullptr;
     absence->pause = cell__sooner(2 * absence->pause, CELL__PAUSE_MAX);
     cell_free(stop);
     cell_free(last);
@@ -57,7 +57,7 @@ static cell_error *cell__wait_for_service(const cell__caller *caller, cell__abse
 static cell_error *cell__ask_for_path(const cell__caller *caller, cell__connection *agent, cell_value **path) {
     const char *name = caller->pool->name, *species = caller->pool->service->species;
     cell__header request;
-    cell_error *error = cell__address(caller, agent, &cell__reach_method, (cell_bytes){0}, &request);
+    cell_error *error = cell__address(caller, agent, &cell__reach_method, (cell_bytes){}, &request);
     if (error && error->code == CELL_NOT_FOUND) {
         cell_free(error);
         return cell__fail(CELL_FAILED_PRECONDITION,
@@ -65,7 +65,7 @@ static cell_error *cell__ask_for_path(const cell__caller *caller, cell__connecti
                           name);
     }
     if (error) return error;
-    cell__buffer args = {0};
+    cell__buffer args = {};
     cell__put_header(&args, CELL__LIST, 2);
     cell__put_text(&args, name, strlen(name));
     cell__put_text(&args, species, strlen(species));
@@ -78,8 +78,8 @@ static cell_error *cell__ask_for_path(const cell__caller *caller, cell__connecti
 // Replaces a socket of the node agent by one of the service.
 static cell_error *cell__reach(const cell__caller *caller, int *socket) {
     cell__pool *pool = caller->pool;
-    cell__connection *agent = NULL;
-    cell_value *answer = NULL;
+    cell__connection *agent = nullptr;
+    cell_value *answer = nullptr;
     cell_error *error = cell__adopt(pool, *socket, CELL__AGENT, &agent);
     if (!error) error = cell__ask_for_path(caller, agent, &answer);
     cell__release(pool, &agent);
@@ -96,7 +96,7 @@ static cell_error *cell__reach(const cell__caller *caller, int *socket) {
 // Looks for the service once, and makes the connection the current one.
 static cell_error *cell__dial(const cell__caller *caller) {
     cell__pool *pool = caller->pool;
-    cell__connection *connection = NULL;
+    cell__connection *connection = nullptr;
     int socket;
     bool is_agent;
     cell__release(pool, &pool->current);
@@ -117,7 +117,7 @@ static cell_error *cell__dial(const cell__caller *caller) {
 // A connection that takes calls, for `cell__release`. Calls that need one at the same time get the same one.
 static cell_error *cell__acquire(const cell__caller *caller, cell__connection **connection) {
     cell__pool *pool = caller->pool;
-    cell__absence absence = {0};
+    cell__absence absence = {};
     while (!cell__takes_calls(pool->current)) {
         cell_error *error = cell__interruption(caller);
         if (error) return error;
@@ -136,5 +136,5 @@ static cell_error *cell__acquire(const cell__caller *caller, cell__connection **
     }
     *connection = pool->current;
     pool->current->users++;
-    return NULL;
+    return nullptr;
 }

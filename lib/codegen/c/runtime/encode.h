@@ -28,12 +28,12 @@ static bool cell__load_items(cell__encoder e, const char *value, cell__items *it
 // Where the value of a field is; NULL if it is absent or null.
 static const char *cell__value_of(const cell__field *field, const char *owner) {
     const char *value = owner + field->value;
-    if (cell__is_both(field) && owner[field->is_null]) return NULL;
+    if (cell__is_both(field) && owner[field->is_null]) return nullptr;
     if (field->flags & CELL__POINTER) {
         memcpy(&value, owner + field->value, sizeof value);
         return value;
     }
-    return field->flags == 0 || owner[field->has] ? value : NULL;
+    return field->flags == 0 || owner[field->has] ? value : nullptr;
 }
 
 static bool cell__is_absent(const cell__field *field, const char *owner) {
@@ -93,11 +93,11 @@ static bool cell__write_map(cell__encoder e, const cell__type *type, const char 
 }
 
 static bool cell__write_object(cell__encoder e, const cell__type *type, const char *value) {
-    cell__items others = {0};
+    cell__items others = {};
     if (type->others && !cell__load_items(e, value + type->others->value, &others)) return false;
-    const cell__carried *carried = NULL;
+    const cell__carried *carried = nullptr;
     if (type->is_carrier && e.service) memcpy(&carried, value + type->carried, sizeof carried);
-    if (carried && strcmp(carried->service, e.service) != 0) carried = NULL;
+    if (carried && strcmp(carried->service, e.service) != 0) carried = nullptr;
     size_t count = others.count + (carried ? carried->count : 0);
     for (size_t index = 0; index < type->count; index++) count += !cell__is_absent(&type->fields[index], value);
     cell__put_header(e.out, CELL__MAP, count);
@@ -125,7 +125,7 @@ static bool cell__write_object(cell__encoder e, const cell__type *type, const ch
 
 // Absent elements are left out at the end, and are nil before others.
 static bool cell__write_tuple(cell__encoder e, const cell__type *type, const char *value) {
-    cell__items rest = {0};
+    cell__items rest = {};
     if (type->others && !cell__load_items(e, value + type->others->value, &rest)) return false;
     size_t count = type->count;
     while (rest.count == 0 && count > 0 && cell__is_absent(&type->fields[count - 1], value)) count--;
@@ -240,9 +240,9 @@ static bool cell__encode(cell__buffer *out, const cell__type *type, const void *
 static bool cell__encode_arguments(cell__buffer *out, const cell__field *params, size_t count, const void *const *args,
                                    const char *service, cell__refusal *refusal) {
     cell__encoder e = {out, refusal, 0, service};
-    cell__items rest = {0};
+    cell__items rest = {};
     refusal->is_out_of_memory = false;
-    const cell__field *spread = count > 0 && params[count - 1].flags & CELL__REST ? &params[--count] : NULL;
+    const cell__field *spread = count > 0 && params[count - 1].flags & CELL__REST ? &params[--count] : nullptr;
     if (spread && !cell__load_items(e, args[count], &rest)) return cell__at_index(refusal, count);
     while (rest.count == 0 && count > 0 && params[count - 1].flags & CELL__OPTIONAL && !args[count - 1]) count--;
     cell__put_header(out, CELL__LIST, count + rest.count);

@@ -14,13 +14,14 @@ static struct {
 // All threads share this error, so it is never changed.
 #define CELL__NO_MEMORY (&cell__no_memory.error)
 
-CELL__PRINTF(2) static cell_error *cell__fail(cell_code code, const char *format, ...) {
+[[gnu::format(printf, 2, 3)]]
+static cell_error *cell__fail(cell_code code, const char *format, ...) {
     va_list values;
     va_start(values, format);
-    int length = vsnprintf(NULL, 0, format, values);
+    int length = vsnprintf(nullptr, 0, format, values);
     va_end(values);
-    cell__arena arena = {0};
-    cell_error *error = length < 0 ? NULL : cell__allocate(&arena, 1, sizeof *error + (size_t)length + 1);
+    cell__arena arena = {};
+    cell_error *error = length < 0 ? nullptr : cell__allocate(&arena, 1, sizeof *error + (size_t)length + 1);
     if (!error) return CELL__NO_MEMORY;
     char *message = (char *)(error + 1);
     va_start(values, format);
@@ -35,7 +36,7 @@ static cell_error *cell__with_data(cell_error *error, const char *name, const ce
     if (error == CELL__NO_MEMORY || (error->data.kind != CELL_NULL && error->data.kind != CELL_MAP)) return error;
     const cell_value *replaced = cell_get(&error->data, name);
     if (!value && !replaced) return error;
-    cell_map old = error->data.kind == CELL_MAP ? error->data.map : (cell_map){0};
+    cell_map old = error->data.kind == CELL_MAP ? error->data.map : (cell_map){};
     cell__arena arena = cell__arena_of(error);
     cell_entry *entries = cell__allocate(&arena, old.count + 1, sizeof *entries);
     if (!entries) return error;
@@ -51,7 +52,7 @@ static cell_error *cell__with_data(cell_error *error, const char *name, const ce
 static cell_error *cell__set_started(cell_error *error, bool may_have_started) {
     if (!error || error == CELL__NO_MEMORY) return error;
     error->may_have_started = may_have_started;
-    return cell__with_data(error, "started", may_have_started ? NULL : &(cell_value){.kind = CELL_BOOLEAN});
+    return cell__with_data(error, "started", may_have_started ? nullptr : &(cell_value){.kind = CELL_BOOLEAN});
 }
 
 static cell_error *cell__not_started(cell_error *error) {

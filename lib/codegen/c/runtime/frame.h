@@ -65,14 +65,14 @@ static void cell__put_frame_header(cell__buffer *out, cell__header header) {
 // A payload without a type in the schema, for `cell_free`. NULL if it is no value. Only a lack of memory fails.
 static cell_error *cell__decode_unknown(const uint8_t *payload, size_t length, cell_value **value) {
     cell__refusal refusal;
-    *value = cell__decode(payload, length, &cell__unknown, NULL, &refusal);
-    return refusal.is_out_of_memory ? CELL__NO_MEMORY : NULL;
+    *value = cell__decode(payload, length, &cell__unknown, nullptr, &refusal);
+    return refusal.is_out_of_memory ? CELL__NO_MEMORY : nullptr;
 }
 
 // The text of a property; NULL if it is missing or no text.
 static const char *cell__text_in(const cell_value *object, const char *name) {
     const cell_value *value = cell_get(object, name);
-    return value && value->kind == CELL_STRING ? value->string.data : NULL;
+    return value && value->kind == CELL_STRING ? value->string.data : nullptr;
 }
 
 // The count in a property, or `otherwise`.

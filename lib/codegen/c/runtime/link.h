@@ -67,7 +67,7 @@ static bool cell__has_output(const cell__link *link) {
 static void cell__trim(cell__buffer *buffer) {
     if (buffer->length > 0 || buffer->capacity <= CELL__KEPT_BYTES_MAX) return;
     free(buffer->data);
-    *buffer = (cell__buffer){0};
+    *buffer = (cell__buffer){};
 }
 
 // Writes what the socket takes at once. The thread that polls writes the rest.
@@ -93,14 +93,14 @@ static void cell__flush(cell__link *link) {
 
 static void cell__break_off(cell__link *link, const char *violation) {
     const char *texts[] = {"reason", "protocol", "message", violation};
-    cell__buffer goaway = {0};
+    cell__buffer goaway = {};
     cell__put_header(&goaway, CELL__MAP, 2);
     for (size_t index = 0; index < 4; index++) cell__put_text(&goaway, texts[index], strlen(texts[index]));
     cell__send_frame(&link->session, CELL__GOAWAY, 0, &goaway);
     free(goaway.data);
     cell__flush(link);
     cell_free(link->session.ending);
-    link->session.ending = NULL;
+    link->session.ending = nullptr;
     link->session.has_goaway = false;
     cell__shut(link, cell__fail(CELL_INTERNAL, "%s broke the protocol: %s", link->session.service, violation));
 }
@@ -108,7 +108,7 @@ static void cell__break_off(cell__link *link, const char *violation) {
 // Hands the complete frames of the inbox to the session. Returns a violation, or NULL.
 static const char *cell__deliver(cell__link *link) {
     cell__buffer *inbox = &link->inbox;
-    const char *violation = NULL;
+    const char *violation = nullptr;
     size_t at = 0;
     while (!violation) {
         size_t dropped = inbox->length - at < link->dropping_bytes ? inbox->length - at : link->dropping_bytes;
@@ -120,7 +120,7 @@ static const char *cell__deliver(cell__link *link) {
         bool is_oversized = header.length > CELL__MESSAGE_BYTES_MAX;
         if (!is_oversized && inbox->length - at - CELL__HEADER_BYTES < header.length) break;
         at += CELL__HEADER_BYTES;
-        violation = cell__receive(&link->session, header, is_oversized ? NULL : inbox->data + at);
+        violation = cell__receive(&link->session, header, is_oversized ? nullptr : inbox->data + at);
         *(is_oversized ? &link->dropping_bytes : &at) += header.length;
     }
     cell__consume(inbox, at);
@@ -156,7 +156,7 @@ static void cell__note_silence(cell__link *link, int64_t waited) {
     if (link->silence >= (is_inside_frame ? CELL__STALL_MAX : CELL__SILENCE_MAX)) {
         cell__lose(link, "the server gives no sign of life");
     } else if (link->silence >= CELL__PING_AFTER && link->silence - waited < CELL__PING_AFTER) {
-        cell__send_frame(&link->session, CELL__PING, 0, NULL);
+        cell__send_frame(&link->session, CELL__PING, 0, nullptr);
     }
 }
 

@@ -18,13 +18,13 @@ static bool cell__reserve(cell__buffer *buffer, size_t bytes) {
     if (buffer->has_failed || bytes <= buffer->capacity - buffer->length) return !buffer->has_failed;
     size_t needed = buffer->length + bytes, doubled = 2 * buffer->capacity + 128;
     size_t capacity = needed > doubled ? needed : doubled;
-    uint8_t *data = bytes < PTRDIFF_MAX / 2 && capacity < PTRDIFF_MAX ? realloc(buffer->data, capacity) : NULL;
-    buffer->has_failed = data == NULL;
+    uint8_t *data = bytes < PTRDIFF_MAX / 2 && capacity < PTRDIFF_MAX ? realloc(buffer->data, capacity) : nullptr;
+    buffer->has_failed = data == nullptr;
     if (data) {
         buffer->data = data;
         buffer->capacity = capacity;
     }
-    return data != NULL;
+    return data != nullptr;
 }
 
 static void cell__append(cell__buffer *buffer, const void *bytes, size_t count) {
@@ -48,13 +48,13 @@ typedef struct cell__arena {
 
 // Zeroed memory that lives as long as the arena. NULL if there is none.
 static void *cell__allocate(cell__arena *arena, size_t count, size_t size) {
-    if (size > 0 && count > PTRDIFF_MAX / 4 / size) return NULL;
-    size_t alignment = _Alignof(max_align_t), bytes = (count * size + alignment - 1) / alignment * alignment;
+    if (size > 0 && count > PTRDIFF_MAX / 4 / size) return nullptr;
+    size_t alignment = alignof(max_align_t), bytes = (count * size + alignment - 1) / alignment * alignment;
     if (bytes > arena->room_bytes || !arena->room) {
         size_t spare = arena->grown_bytes > 0 ? arena->grown_bytes : CELL__ARENA_FIRST_BYTES;
         cell_block *block = malloc(sizeof *block + bytes + spare);
-        if (!block) return NULL;
-        block->next = arena->first ? arena->first->next : NULL;
+        if (!block) return nullptr;
+        block->next = arena->first ? arena->first->next : nullptr;
         *(arena->first ? &arena->first->next : &arena->first) = block;
         arena->room = (uint8_t *)(block + 1);
         arena->room_bytes = bytes + spare;

@@ -93,13 +93,13 @@ static cell_error *cell__adopt(cell__pool *pool, int socket, const char *service
     connection->calls_max = SIZE_MAX;
     connection->next = pool->all;
     *adopted = pool->all = connection;
-    return NULL;
+    return nullptr;
 }
 
 // Lets go of a connection, if there is one. It ends with its last user.
 static void cell__release(cell__pool *pool, cell__connection **held) {
     cell__connection *connection = *held, **place = &pool->all;
-    *held = NULL;
+    *held = nullptr;
     if (!connection || --connection->users > 0) return;
     while (*place != connection) place = &(*place)->next;
     *place = connection->next;
@@ -145,7 +145,7 @@ static void *cell__keep_alive(void *shared) {
         cell__condition_wait(&pool->keeper_stops, &pool->monitor.mutex, cell__now() + CELL__TICK);
     }
     cell__unlock_pool(pool);
-    return NULL;
+    return nullptr;
 }
 
 // A call with a stream stays open while the user's code runs, and a server gives up a client that answers no ping. So
@@ -156,19 +156,19 @@ static void cell__need_keeper(cell__pool *pool) {
 
 // Needs no mutex. NULL without memory.
 CELL_FUNCTION void *cell__client_new(const cell__service *service, const cell_options *given) {
-    cell_options options = given ? *given : (cell_options){0};
+    cell_options options = given ? *given : (cell_options){};
     const char *name = options.service ? options.service : service->name;
-    const char *app = cell__is_listed(name, getenv("CELL_APP_SERVICES")) ? getenv("CELL_APP") : NULL;
+    const char *app = cell__is_listed(name, getenv("CELL_APP_SERVICES")) ? getenv("CELL_APP") : nullptr;
     const char *stage = getenv("CELL_STAGE");
     size_t prefix_bytes = app ? strlen(app) + strlen("-") : 0;
     size_t name_bytes = prefix_bytes + strlen(name) + (stage ? strlen("--") + strlen(stage) : 0) + 1;
     cell__pool *pool = calloc(1, sizeof *pool + name_bytes);
-    cell__handle *handle = pool ? malloc(sizeof *handle) : NULL;
+    cell__handle *handle = pool ? malloc(sizeof *handle) : nullptr;
     if (!handle) {
         free(pool);
-        return NULL;
+        return nullptr;
     }
-    pthread_mutex_init(&pool->monitor.mutex, NULL);
+    pthread_mutex_init(&pool->monitor.mutex, nullptr);
     cell__condition_init(&pool->monitor.changed);
     cell__condition_init(&pool->keeper_stops);
     pool->service = service;
@@ -187,7 +187,7 @@ CELL_FUNCTION void *cell__client_with_timeout(void *client, uint32_t timeout_ms)
     cell__handle *original = client;
     if (!original || cell__is_inherited(original)) return original;
     cell__handle *handle = malloc(sizeof *handle);
-    if (!handle) return NULL;
+    if (!handle) return nullptr;
     *handle = (cell__handle){original->pool, .users = 1, .timeout_ms = timeout_ms};
     cell__lock_pool(handle->pool);
     handle->pool->handles++;
@@ -223,7 +223,7 @@ CELL_FUNCTION void cell__client_free(void *client) {
     cell__unlock_pool(pool);
     if (is_unused) free(handle);
     if (!is_last) return;
-    if (pool->has_keeper) pthread_join(pool->keeper, NULL);
+    if (pool->has_keeper) pthread_join(pool->keeper, nullptr);
     pthread_cond_destroy(&pool->keeper_stops);
     pthread_cond_destroy(&pool->monitor.changed);
     pthread_mutex_destroy(&pool->monitor.mutex);

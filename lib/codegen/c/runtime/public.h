@@ -1,19 +1,18 @@
 // The types that all clients of Cell share. Their layout stays as it is, so clients of any version fit together.
 #pragma once
 
-#include <stdbool.h>
+#if !defined(__cplusplus) && __STDC_VERSION__ <= 201710L
+#error "this file is C23: compile it with -std=c23"
+#endif
+
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#ifdef __GNUC__
-#define CELL_DEPRECATED(advice) __attribute__((deprecated(advice)))
-#define CELL_FUNCTION static inline __attribute__((unused))
-#else
-#define CELL_DEPRECATED(advice)
-#define CELL_FUNCTION static inline
-#endif
+// Macros, because a client of any version that is included later uses them too.
+#define CELL_DEPRECATED(advice) [[deprecated(advice)]]
+#define CELL_FUNCTION [[maybe_unused]] static inline
 
 /** Text in UTF-8, which may contain NUL. In a result a NUL follows it, so `data` is a C string too. */
 typedef struct cell_string {
@@ -149,7 +148,7 @@ typedef union cell_block {
 
 /** Frees a result, an item or an error with all that it points to. Does nothing for NULL. */
 CELL_FUNCTION void cell_free(void *result) {
-    cell_block *block = result ? (cell_block *)result - 1 : NULL;
+    cell_block *block = result ? (cell_block *)result - 1 : nullptr;
     while (block && block->next != block) {
         cell_block *next = block->next;
         free(block);
@@ -171,7 +170,7 @@ CELL_FUNCTION const cell_value *cell_get(const cell_value *object, const char *n
         if (entry->key.kind != CELL_STRING || entry->key.string.length != length) continue;
         if (length == 0 || memcmp(entry->key.string.data, name, length) == 0) return &entry->value;
     }
-    return NULL;
+    return nullptr;
 }
 
 /** The name of a code in the protocol, such as "NOT_FOUND". */

@@ -57,7 +57,8 @@ static cell__words cell__quote(const char *before, const uint8_t *text, size_t l
 }
 
 // Like all functions that fill in a refusal, this returns false.
-CELL__PRINTF(2) static bool cell__refuse(cell__refusal *refusal, const char *format, ...) {
+[[gnu::format(printf, 2, 3)]]
+static bool cell__refuse(cell__refusal *refusal, const char *format, ...) {
     va_list values;
     va_start(values, format);
     vsnprintf(refusal->problem, sizeof refusal->problem, format, values);

@@ -53,7 +53,7 @@ static void cell__send(cell__session *session, cell__header header, const void *
 static void cell__send_frame(cell__session *session, uint8_t kind, uint32_t call_id, const cell__buffer *payload) {
     cell__header header = {payload ? payload->length : 0, kind, .call_id = call_id};
     session->outbox.has_failed |= payload && payload->has_failed;
-    cell__send(session, header, payload ? payload->data : NULL, header.length);
+    cell__send(session, header, payload ? payload->data : nullptr, header.length);
 }
 
 // The place that points to an open call, or to NULL.
@@ -94,17 +94,17 @@ static void cell__finish(cell__session *session, cell__exchange *exchange, cell_
 // Ends an open call from this side, and tells the server.
 static void cell__cancel(cell__session *session, cell__exchange *exchange, cell_error *error) {
     cell__finish(session, exchange, error);
-    cell__send_frame(session, CELL__CANCEL, exchange->call_id, NULL);
+    cell__send_frame(session, CELL__CANCEL, exchange->call_id, nullptr);
 }
 
 // The oldest message of a call, for `free`; NULL if it has none.
 static cell__message *cell__take(cell__session *session, cell__exchange *exchange) {
     cell__message *message = exchange->first;
-    if (!message) return NULL;
+    if (!message) return nullptr;
     exchange->first = message->next;
     exchange->taken_bytes += CELL__HEADER_BYTES + (int64_t)message->length;
     if (exchange->is_open && exchange->taken_bytes >= CELL__WINDOW_BYTES / 2) {
-        cell__buffer credit = {0};
+        cell__buffer credit = {};
         cell__put_number(&credit, (double)exchange->taken_bytes);
         cell__send_frame(session, CELL__CREDIT, exchange->call_id, &credit);
         free(credit.data);
@@ -117,7 +117,7 @@ static cell__message *cell__take(cell__session *session, cell__exchange *exchang
 // Sends an item of a stream parameter, or with NULL its end.
 static void cell__send_item(cell__session *session, cell__exchange *exchange, const cell__buffer *item) {
     if (!exchange->wants_items) return;
-    exchange->wants_items = item != NULL;
+    exchange->wants_items = item != nullptr;
     if (item) exchange->own_credit -= CELL__HEADER_BYTES + (int64_t)item->length;
     cell__send_frame(session, item ? CELL__ITEM : CELL__END, exchange->call_id, item);
 }
@@ -172,7 +172,7 @@ static bool cell__receive_credit(cell__exchange *exchange, const uint8_t *payloa
 static bool cell__enqueue(cell__exchange *exchange, const uint8_t *payload, size_t length) {
     cell__message *message = malloc(sizeof *message + length);
     if (!message) return false;
-    message->next = NULL;
+    message->next = nullptr;
     message->length = length;
     memcpy(message->data, payload, length);
     *(exchange->first ? &exchange->last->next : &exchange->first) = message;
@@ -185,13 +185,13 @@ static bool cell__enqueue(cell__exchange *exchange, const uint8_t *payload, size
 static const char *cell__receive(cell__session *session, cell__header header, const uint8_t *payload) {
     uint8_t kind = header.kind;
     if (kind == CELL__PING)
-        cell__send(session, (cell__header){0, CELL__PONG, 0, 0, header.call_id, header.last8}, NULL, 0);
+        cell__send(session, (cell__header){0, CELL__PONG, 0, 0, header.call_id, header.last8}, nullptr, 0);
     if (kind == CELL__GOAWAY) cell__receive_goaway(session, &header, payload);
-    if (kind >= CELL__PING) return NULL;
+    if (kind >= CELL__PING) return nullptr;
     cell__exchange *exchange = *cell__find_open(session, header.call_id);
     if (!exchange) {
         bool was_made = session->has_wrapped || (header.call_id > 0 && header.call_id <= session->last_call_id);
-        return was_made ? NULL : "a frame for a call that was never made";
+        return was_made ? nullptr : "a frame for a call that was never made";
     }
     if (!payload) {
         cell__cancel(session, exchange, cell__too_large("the answer", header.length, CELL__MESSAGE_BYTES_MAX));
@@ -208,7 +208,7 @@ static const char *cell__receive(cell__session *session, cell__header header, co
     } else if (kind != CELL__END && !cell__enqueue(exchange, payload, header.length)) {
         cell__cancel(session, exchange, CELL__NO_MEMORY);
     } else if (kind != CELL__ITEM || header.flags & CELL__FLAG_LAST) {
-        cell__finish(session, exchange, NULL);
+        cell__finish(session, exchange, nullptr);
     }
-    return NULL;
+    return nullptr;
 }

@@ -50,10 +50,10 @@ static bool cell__is_listed(const char *service, const char *list) {
 // The stage that this process has to add to a service's name; NULL in production, and for a shared or a full name.
 static const char *cell__stage_of(const char *service) {
     const char *stage = getenv("CELL_STAGE");
-    if (!stage) return NULL;
+    if (!stage) return nullptr;
     for (const char *at = strstr(service, "--"); at; at = strstr(at + 1, "--"))
-        if (strcmp(at + 2, stage) == 0) return NULL;
-    return cell__is_listed(service, getenv("CELL_STAGE_SHARED")) ? NULL : stage;
+        if (strcmp(at + 2, stage) == 0) return nullptr;
+    return cell__is_listed(service, getenv("CELL_STAGE_SHARED")) ? nullptr : stage;
 }
 
 static cell_error *cell__not_running(const char *service) {
@@ -70,7 +70,7 @@ static cell_error *cell__check_owner(const char *folder, const char *service) {
     struct stat status;
     if (stat(folder, &status) != 0)
         return errno == ENOENT || errno == ENOTDIR ? cell__not_running(service) : cell__folder_failure(folder, errno);
-    if (S_ISDIR(status.st_mode) && status.st_uid == geteuid() && (status.st_mode & 077) == 0) return NULL;
+    if (S_ISDIR(status.st_mode) && status.st_uid == geteuid() && (status.st_mode & 077) == 0) return nullptr;
     return cell__fail(CELL_PERMISSION_DENIED,
                       "%s: expected a folder of user %u with mode 0700, found user %u and mode %04o", folder,
                       (unsigned)geteuid(), (unsigned)status.st_uid, (unsigned)status.st_mode & 0777);
@@ -92,7 +92,8 @@ static cell_error *cell__connect_socket(const char *folder, const char *name, in
     }
     if (opened >= 0) close(opened);
     if (failure != 0) *descriptor = -1;
-    return failure == 0 || failure == ENOENT || failure == ECONNREFUSED ? NULL : cell__folder_failure(folder, failure);
+    return failure == 0 || failure == ENOENT || failure == ECONNREFUSED ? nullptr
+                                                                        : cell__folder_failure(folder, failure);
 }
 
 // The length of `SERVICE` or `SERVICE@N` if a file is called that and the suffix; else 0.
@@ -113,7 +114,7 @@ static cell__lock cell__lock_of(const char *folder, const char *file, size_t hol
     cell__path path;
     char name[CELL__NAME_BYTES_MAX + sizeof ".lock"];
     snprintf(name, sizeof name, "%.*s.lock", (int)holder_bytes, file);
-    FILE *stream = cell__join(&path, folder, name) ? fopen(path.text, "r") : NULL;
+    FILE *stream = cell__join(&path, folder, name) ? fopen(path.text, "r") : nullptr;
     if (stream && !fgets(lock.line, sizeof lock.line, stream)) lock.line[0] = 0;
     if (stream) fclose(stream);
     return lock;
@@ -144,25 +145,25 @@ static cell_error *cell__list_instances(const char *folder, const char *service,
         size_t of_lock = cell__holder_bytes(entry->d_name, service, ".lock");
         if (of_socket + of_lock == 0) continue;
         cell__lock lock = cell__lock_of(folder, entry->d_name, of_socket + of_lock);
-        long pid = strtol(cell__lock_field(&lock, "\"pid\""), NULL, 10);
+        long pid = strtol(cell__lock_field(&lock, "\"pid\""), nullptr, 10);
         *is_held |= pid > 0 && pid <= INT32_MAX && (kill((int)pid, 0) == 0 || errno == EPERM);
         if (of_socket == 0) continue;
         cell__instance instance = {
             .is_own_species = strncmp(cell__lock_field(&lock, "\"species\""), species, strlen(species)) == 0,
-            .release = strtoul(cell__lock_field(&lock, "\"release\""), NULL, 10),
+            .release = strtoul(cell__lock_field(&lock, "\"release\""), nullptr, 10),
             .chance = chance = chance * UINT64_C(6364136223846793005) + 1,
         };
         snprintf(instance.socket, sizeof instance.socket, "%.255s", entry->d_name);
         cell__append(instances, &instance, sizeof instance);
     }
     closedir(listing);
-    return instances->has_failed ? CELL__NO_MEMORY : NULL;
+    return instances->has_failed ? CELL__NO_MEMORY : nullptr;
 }
 
 // Connects to the best instance of a service on this machine, or else to the node agent.
 static cell_error *cell__find_socket(const char *folder, const char *service, const char *species, int *descriptor,
                                      bool *is_agent) {
-    cell__buffer listed = {0};
+    cell__buffer listed = {};
     bool is_held = false;
     *descriptor = -1;
     cell_error *error = cell__check_owner(folder, service);
@@ -171,7 +172,7 @@ static cell_error *cell__find_socket(const char *folder, const char *service, co
     snprintf(canary, sizeof canary, "%.200s.canary", service);
     if (!error) error = cell__connect_socket(folder, canary, descriptor);
     *is_agent = *descriptor >= 0;
-    if (*is_agent) return NULL;
+    if (*is_agent) return nullptr;
     if (!error) error = cell__list_instances(folder, service, species, &listed, &is_held);
     cell__instance *instances = (void *)listed.data;
     size_t count = listed.length / sizeof *instances;

@@ -20,7 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
-// -std=c11 hides parts of POSIX on Linux. A feature macro would come too late behind another #include, and would
+// -std=c23 hides parts of POSIX on Linux. A feature macro would come too late behind another #include, and would
 // change the user's file. So the hidden parts are declared here.
 #ifdef CLOCK_MONOTONIC
 #define CELL__CLOCK CLOCK_MONOTONIC
@@ -47,12 +47,6 @@ int kill(int pid, int signal);
 
 #if !defined(SIG_SETMASK) || (defined(__GLIBC__) && !defined(__USE_POSIX199506))
 int pthread_sigmask(int how, const cell__signals *signals, cell__signals *before);
-#endif
-
-#ifdef __GNUC__
-#define CELL__PRINTF(place) __attribute__((format(printf, place, place + 1)))
-#else
-#define CELL__PRINTF(place)
 #endif
 
 // Times are microseconds of the monotonic clock.
@@ -106,8 +100,8 @@ static bool cell__start_thread(pthread_t *thread, void *(*run)(void *), void *ar
     cell__signals all, before;
     sigfillset(&all);
     pthread_sigmask(CELL__SET_MASK, &all, &before);
-    int failure = pthread_create(thread, NULL, run, argument);
-    pthread_sigmask(CELL__SET_MASK, &before, NULL);
+    int failure = pthread_create(thread, nullptr, run, argument);
+    pthread_sigmask(CELL__SET_MASK, &before, nullptr);
     return failure == 0;
 }
 

@@ -1,10 +1,10 @@
 //! What the methods of a client give: a call with one result, or a stream of items.
 
 use std::fmt;
-use std::future::{poll_fn, Future};
+use std::future::poll_fn;
 use std::iter::FusedIterator;
 use std::pin::Pin;
-use std::task::{ready, Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use super::connection::{Deadline, Exchange};

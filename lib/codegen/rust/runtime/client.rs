@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::call::{Call, Stream};
-use super::codec::{decode_from, encode_for, Codec};
+use super::codec::{Codec, decode_from, encode_for};
 use super::connection::{Method, Service};
 use super::dialer::Dialer;
 use super::error::CellError;

@@ -6,8 +6,8 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use super::msgpack::{utf8, Reader, Token, Writer, DATE_MS_MAX};
-use super::refusal::{check_key, Checked, Refusal};
+use super::msgpack::{DATE_MS_MAX, Reader, Token, Writer, utf8};
+use super::refusal::{Checked, Refusal, check_key};
 
 /// A list reserves room for at most so many elements before it has read them.
 const RESERVED_ELEMENTS_MAX: usize = 4096;

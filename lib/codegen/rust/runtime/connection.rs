@@ -8,13 +8,13 @@ use std::time::{Duration, Instant};
 
 use super::codec::decode;
 use super::error::{CellError, Code, Result};
-use super::frame::{Header, Kind, FLAG_METADATA, MESSAGE_BYTES_MAX};
+use super::frame::{FLAG_METADATA, Header, Kind, MESSAGE_BYTES_MAX};
 use super::link::Link;
 use super::msgpack::Writer;
 use super::owner::Owner;
 use super::session::too_large;
 use super::value::Value;
-use super::waiting::{lock, may_block, until, Turns};
+use super::waiting::{Turns, lock, may_block, until};
 
 const PROTOCOL_VERSION: f64 = 1.0;
 const METHOD_HELLO: u16 = 0xffff;

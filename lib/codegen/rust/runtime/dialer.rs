@@ -10,8 +10,8 @@ use super::codec::{decode, encode};
 use super::connection::{Connection, Deadline, Method, Service};
 use super::error::{CellError, Code, Result};
 use super::owner::Owner;
-use super::sockets::{Listener, RunFolder, AGENT};
-use super::waiting::{lock, offload, Turns};
+use super::sockets::{AGENT, Listener, RunFolder};
+use super::waiting::{Turns, lock, offload};
 
 /// A service that was there and is not found now may be restarting for so long.
 const VANISHED_MAX: Duration = Duration::from_secs(2);

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::refusal::{show_text, Checked, Refusal};
+use super::refusal::{Checked, Refusal, show_text};
 
 /// Lists and maps inside one another.
 const LEVELS_MAX: isize = 128;

@@ -3,11 +3,11 @@
 use std::borrow::Borrow;
 use std::collections::BTreeMap;
 
-use super::carried::{write_carried, Carried};
-use super::codec::{read_str, Codec};
+use super::carried::{Carried, write_carried};
+use super::codec::{Codec, read_str};
 use super::literal::Literal;
 use super::msgpack::{Reader, Writer};
-use super::refusal::{check_key, show_text, Checked, Refusal};
+use super::refusal::{Checked, Refusal, check_key, show_text};
 
 /// An object that is being written.
 pub struct Properties<'a> {

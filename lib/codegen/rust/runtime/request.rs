@@ -1,11 +1,11 @@
 //! Sends a call, and repeats it while that is safe.
 
 use std::future::poll_fn;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::absence::{sleep, Absence};
+use super::absence::{Absence, sleep};
 use super::connection::{Connection, Deadline, Exchange, Method};
 use super::dialer::Dialer;
 use super::error::{CellError, Code, Result};

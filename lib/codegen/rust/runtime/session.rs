@@ -5,7 +5,7 @@ use std::task::{Poll, Waker};
 
 use super::codec::decode;
 use super::error::{CellError, Code, Result};
-use super::frame::{Frame, Header, Kind, FLAG_LAST, HEADER_BYTES, MESSAGE_BYTES_MAX};
+use super::frame::{FLAG_LAST, Frame, HEADER_BYTES, Header, Kind, MESSAGE_BYTES_MAX};
 use super::msgpack::Writer;
 use super::value::Value;
 

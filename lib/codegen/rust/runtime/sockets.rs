@@ -31,8 +31,6 @@ pub struct RunFolder(PathBuf);
 impl RunFolder {
     /// Without a home it is that of `$CELL_HOME`, or else `~/.cell`.
     pub fn of(home: Option<PathBuf>) -> Self {
-        // Rust has deprecated this function for a fault on Windows, and taken that back in 1.87.
-        #[allow(deprecated)]
         let default = || std::env::home_dir().unwrap_or_default().join(".cell");
         let given = home.or_else(|| std::env::var_os("CELL_HOME").map(PathBuf::from));
         Self(given.filter(|home| !home.as_os_str().is_empty()).unwrap_or_else(default).join("run"))

@@ -2,7 +2,7 @@
 
 use std::borrow::Borrow;
 
-use super::codec::{read_items, Codec};
+use super::codec::{Codec, read_items};
 use super::msgpack::{Reader, Writer};
 use super::refusal::{Checked, Refusal};
 

@@ -6,7 +6,7 @@ use std::time::SystemTime;
 use super::codec::{Bytes, Codec, Pairs};
 use super::msgpack::{Reader, Token, Writer};
 use super::object::Properties;
-use super::refusal::{check_key, show_text, Checked, Refusal};
+use super::refusal::{Checked, Refusal, check_key, show_text};
 
 /// Up to here a double holds every integer.
 const SAFE_INTEGER_MAX: i128 = 1 << 53;

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
-use std::future::{poll_fn, Future};
+use std::future::poll_fn;
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -36,7 +36,7 @@ thread_local! {
 
 /// Whether this thread has nothing to do but to wait for the future that it polls. It may then read the socket itself.
 pub fn may_block() -> bool {
-    IS_BLOCKING.with(Cell::get)
+    IS_BLOCKING.get()
 }
 
 struct Unparker {
@@ -57,9 +57,9 @@ pub fn block_on<F: Future>(future: F) -> F::Output {
     let waker = Waker::from(unparker.clone());
     let mut future = pin!(future);
     loop {
-        let was_blocking = IS_BLOCKING.with(|flag| flag.replace(true));
+        let was_blocking = IS_BLOCKING.replace(true);
         let poll = future.as_mut().poll(&mut Context::from_waker(&waker));
-        IS_BLOCKING.with(|flag| flag.set(was_blocking));
+        IS_BLOCKING.set(was_blocking);
         if let Poll::Ready(output) = poll {
             return output;
         }
@@ -225,7 +225,7 @@ impl Turns {
 
 impl Drop for Turn<'_> {
     fn drop(&mut self) {
-        let waiting = lock(&self.0 .0).take();
+        let waiting = lock(&self.0.0).take();
         waiting.into_iter().flatten().for_each(Waker::wake);
     }
 }

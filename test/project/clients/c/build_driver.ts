@@ -5,9 +5,9 @@ import { cClient, type CTypes, isUnit, passingOf, streamNames } from "../../../.
 import type { Model, Operation } from "../../../../lib/codegen/mod.ts";
 import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
-const FORMATTER = "clang-format-14";
+const FORMATTER = "clang-format-22";
 const WARNINGS = ["-Wall", "-Wextra", "-Werror", "-Wpedantic", "-Wshadow", "-Wconversion"];
-const GCC = ["gcc", "-std=c11", ...WARNINGS];
+const GCC = ["gcc", "-std=c23", ...WARNINGS];
 
 /** Functions that call a method with arguments and a place for its result, whatever their types are. */
 function adapters(method: Operation, types: CTypes): { code: string; row: string } {
@@ -16,7 +16,7 @@ function adapters(method: Operation, types: CTypes): { code: string; row: string
     const { passing, shape } = passingOf(param);
     const value = `call->args[${index}]`;
     if (passing === "value") return `*(${types.type(shape)} *)${value}`;
-    return { omitted: [], flag: `${value} != NULL`, pointer: value, source: `${name}_items, call` }[passing];
+    return { omitted: [], flag: `${value} != nullptr`, pointer: value, source: `${name}_items, call` }[passing];
   });
   const upload = method.params.find(({ form }) => form === "stream");
   const items = upload && `static cell_next ${name}_items(void *call, ${types.type(upload.shape)} *item) {
@@ -28,7 +28,7 @@ return next_item(call, item); }\n`;
 static void ${name}(struct call *call) { call->stream = ${begun}); }
 static bool ${name}_next(struct call *call) { return ${stream.next}(call->stream, ${ending}; }
 static void ${name}_close(struct call *call) { ${stream.close}(call->stream); }`;
-  const functions = stream === undefined ? "NULL, NULL" : `${name}_next, ${name}_close`;
+  const functions = stream === undefined ? "nullptr, nullptr" : `${name}_next, ${name}_close`;
   return { code: (items ?? "") + code, row: `{&${types.prefix}__methods[${method.index}], ${name}, ${functions}},` };
 }
 
@@ -36,7 +36,7 @@ function dispatcher(model: Model): string {
   const { types } = cClient(model, model.name, () => {});
   const methods = model.methods.map((method) => adapters(method, types));
   return `${methods.map(({ code }) => code).join("\n")}
-static const struct adapter adapters_of_${model.name}[] = {\n${methods.map(({ row }) => row).join("\n")}\n{0}};
+static const struct adapter adapters_of_${model.name}[] = {\n${methods.map(({ row }) => row).join("\n")}\n{}};
 CLIENT_KIND(${model.name})\n`;
 }
 
@@ -56,7 +56,7 @@ async function checkSeparateFiles({ folder, generate, run }: BuildFolder): Promi
   await run([...GCC, "-O2", "-DSUITE_IMPLEMENTATION", "-x", "c", "-c", "suite.h"]);
   await run(["gcc", ...WARNINGS, "-D_GNU_SOURCE", "-DOTHER_IMPLEMENTATION", "-x", "c", "-c", "other.h"]);
   const source = join(import.meta.dir, "two_clients.cpp");
-  await run(["g++", "-std=c++11", ...WARNINGS, "-I.", source, "suite.o", "other.o", "-pthread", "-o", "two_clients"]);
+  await run(["g++", "-std=c++23", ...WARNINGS, "-I.", source, "suite.o", "other.o", "-pthread", "-o", "two_clients"]);
   await run([join(folder, "two_clients")]);
 }
 

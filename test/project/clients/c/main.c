@@ -78,14 +78,14 @@ struct client_kind {
 static const char *unhex(const char *hex, cell__buffer *bytes) {
     for (; *hex && *hex != ','; hex += 2) {
         char digits[] = {hex[0], hex[1], 0};
-        cell__put_bits(bytes, strtoul(digits, NULL, 16), 1);
+        cell__put_bits(bytes, strtoul(digits, nullptr, 16), 1);
     }
     return *hex ? hex + 1 : hex;
 }
 
 static void *decoded(cell__buffer bytes, const cell__type *type) {
     cell__refusal refusal;
-    void *value = cell__decode(bytes.data, bytes.length, type, NULL, &refusal);
+    void *value = cell__decode(bytes.data, bytes.length, type, nullptr, &refusal);
     if (!value) fprintf(stderr, "an argument%s: %s\n", refusal.place, refusal.problem);
     assert(value);
     free(bytes.data);
@@ -95,7 +95,7 @@ static void *decoded(cell__buffer bytes, const cell__type *type) {
 static cell_next next_item(struct call *call, void *item) {
     if (!*call->next_item && call->repeats_left-- > 1) call->next_item = call->items;
     if (!*call->next_item) return CELL_NEXT_END;
-    cell__buffer bytes = {0};
+    cell__buffer bytes = {};
     call->next_item = unhex(call->next_item, &bytes);
     cell_free(call->item);
     call->item = decoded(bytes, call->adapter->method->upload);
@@ -120,7 +120,7 @@ static const char *field(const char *key) {
         const char *next = text + strlen(text) + 1;
         if (next < end && *next == ':' && strcmp(text, key) == 0) return next[1] ? next + 1 : next + 2;
     }
-    return NULL;
+    return nullptr;
 }
 
 static long number(const char *key, long otherwise) {
@@ -132,9 +132,9 @@ static char *copy_of(const char *text) {
 }
 
 static void append_hex(cell__buffer *out, const cell__type *type, const void *value) {
-    cell__buffer bytes = {0};
+    cell__buffer bytes = {};
     cell__refusal refusal;
-    assert(cell__encode(&bytes, type, value, NULL, &refusal));
+    assert(cell__encode(&bytes, type, value, nullptr, &refusal));
     cell__append(out, "\"", 1);
     for (size_t at = 0; at < 2 * bytes.length; at++) {
         cell__append(out, &"0123456789abcdef"[bytes.data[at / 2] >> (at % 2 ? 0 : 4) & 15], 1);
@@ -150,7 +150,7 @@ static void print_error(const cell_error *error) {
     }
     printf("\",\"retryable\":%s", error->retryable ? "true" : "false");
     if (error->data.kind != CELL_NULL) {
-        cell__buffer data = {0};
+        cell__buffer data = {};
         append_hex(&data, &cell__unknown, &error->data);
         printf(",\"data\":%.*s", (int)data.length, (const char *)data.data);
         free(data.data);
@@ -162,7 +162,7 @@ static void read_arguments(struct call *call, const char *hex) {
     const cell__method *method = call->adapter->method;
     for (size_t index = 0; index < method->param_count; index++) {
         const cell__field *param = &method->params[index];
-        cell__buffer bytes = {0};
+        cell__buffer bytes = {};
         if (param->flags & CELL__REST) {
             size_t count = *hex != 0;
             for (const char *at = hex; *at; at++) count += *at == ',';
@@ -227,7 +227,7 @@ static long loader_count;
 static atomic_bool is_loading;
 
 static void *hang(void *unused) {
-    assert(suite_hang(hanger.client, cell_str(hanger.key), NULL) == CELL_CANCELLED);
+    assert(suite_hang(hanger.client, cell_str(hanger.key), nullptr) == CELL_CANCELLED);
     return unused;
 }
 
@@ -238,15 +238,15 @@ static void *load(void *own) {
         assert(sum == index + (double)loader->calls++);
         if (!is_loading) break;
     }
-    return NULL;
+    return nullptr;
 }
 
 static cell_error *unload(cell__buffer *out) {
-    cell_error *error = NULL;
+    cell_error *error = nullptr;
     long calls = 0;
     is_loading = false;
     for (struct worker *loader = loaders; loader < loaders + loader_count; loader++) {
-        pthread_join(loader->thread, NULL);
+        pthread_join(loader->thread, nullptr);
         calls += loader->calls;
         if (error) cell_free(loader->error);
         if (!error) error = loader->error;
@@ -271,7 +271,7 @@ static bool is(const char *name) {
 
 // Appends the value of `ok`, unless that is true.
 static cell_error *perform(cell__buffer *out) {
-    cell_error *error = NULL;
+    cell_error *error = nullptr;
     if (is("open")) open_client();
     if (is("connect")) kind->connect(client, &error);
     if (is("close")) kind->close(client);
@@ -282,16 +282,16 @@ static cell_error *perform(cell__buffer *out) {
     }
     if (is("stream") || is("leave")) {
         end_call(stream);
-        stream = is("stream") ? begin_call() : NULL;
+        stream = is("stream") ? begin_call() : nullptr;
     }
     if (is("take")) error = take_items(out);
     if (is("start")) {
         hanger = (struct worker){.client = suite_client_with_timeout(client, 0), .key = copy_of(field("key"))};
-        pthread_create(&hanger.thread, NULL, hang, NULL);
+        pthread_create(&hanger.thread, nullptr, hang, nullptr);
     }
     if (is("cancel")) {
         suite_client_cancel(hanger.client);
-        pthread_join(hanger.thread, NULL);
+        pthread_join(hanger.thread, nullptr);
         suite_client_free(hanger.client);
         free(hanger.key);
     }
@@ -299,7 +299,7 @@ static cell_error *perform(cell__buffer *out) {
         is_loading = true;
         for (loader_count = 0; loader_count < number("threads", 0); loader_count++) {
             loaders[loader_count] = (struct worker){.client = client};
-            pthread_create(&loaders[loader_count].thread, NULL, load, &loaders[loader_count]);
+            pthread_create(&loaders[loader_count].thread, nullptr, load, &loaders[loader_count]);
         }
     }
     if (is("unload")) error = unload(out);
@@ -311,7 +311,7 @@ int main(void) {
     for (int byte; (byte = getchar()) != EOF;) {
         cell__put_bits(&command, byte == '"' || byte == '\n' ? 0 : (unsigned)byte, 1);
         if (byte != '\n') continue;
-        cell__buffer out = {0};
+        cell__buffer out = {};
         cell_error *error = perform(&out);
         if (out.length == 0) cell__append(&out, "true", 4);
         if (error) print_error(error);

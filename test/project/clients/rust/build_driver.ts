@@ -5,9 +5,9 @@ import { isCopied, rustMethodNames, rustService, type RustTypes } from "../../..
 import { CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const SOURCES = ["main.rs", "dispatch.rs", "executor.rs", "own_cases.rs"];
-const STRICT = ["--edition", "2021", "-D", "warnings"];
+const STRICT = ["--edition", "2024", "-D", "warnings"];
 /** The oldest compiler that a client is for. With a newer one, clippy knows what that lacks. */
-const CLIPPY_CONFIG = 'msrv = "1.75"\n';
+const CLIPPY_CONFIG = 'msrv = "1.100"\n';
 
 /** An expression that lends what `value` refers to, as a method takes it. */
 function lent(shape: Shape, value: string): string {

@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime};
 
 use super::runtime::{self as rt, Codec};
 use super::*;
-use crate::{error_json, hex, AnyClient, Command, Items, Reply};
+use crate::{AnyClient, Command, Items, Reply, error_json, hex};
 
 pub fn open(command: &Command) -> Box<dyn AnyClient> {
     let (service, home) = (command.0.get("service").cloned(), command.0.get("home").map(Into::into));
@@ -45,7 +45,7 @@ fn rest<C: Codec>(command: &Command, first: usize) -> Vec<C::Value> {
     command.values("args").iter().skip(first).flatten().map(|bytes| rt::decode::<C>(bytes).unwrap()).collect()
 }
 
-fn items<C: Codec>(command: &Command) -> impl Iterator<Item = C::Value> {
+fn items<C: Codec>(command: &Command) -> impl Iterator<Item = C::Value> + use<C> {
     let values = command.values("items");
     let count = values.len() * command.number("repeat").unwrap_or(1);
     values.into_iter().flatten().cycle().take(count).map(|bytes| rt::decode::<C>(&bytes).unwrap())

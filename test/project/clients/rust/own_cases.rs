@@ -68,7 +68,7 @@ fn unions(types: &TypesClient) {
 }
 
 fn absent_and_null() {
-    use crate::vectors::{dispatch::written, Ping, Pong};
+    use crate::vectors::{Ping, Pong, dispatch::written};
     let pong = |ping| Pong { ping, ..Pong::default() };
     assert_eq!(written(&pong(None)), b"\x80");
     assert_eq!(written(&pong(Some(None))), b"\x81\xa4ping\xc0");
@@ -155,7 +155,7 @@ fn close_while_waiting(suite: SuiteClient) {
 }
 
 fn forked(suite: SuiteClient) {
-    extern "C" {
+    unsafe extern "C" {
         fn fork() -> i32;
         fn waitpid(pid: i32, status: &mut i32, options: i32) -> i32;
         fn _exit(status: i32) -> !;

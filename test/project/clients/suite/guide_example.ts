@@ -9,9 +9,9 @@ const WAYS: Readonly<Record<string, readonly [file: string, command: string]>> =
   python: ["main.py", "python3 main.py"],
   go: ["main.go", "go mod init example && go run ."],
   typescript: ["main.ts", `"${process.execPath}" main.ts`],
-  rust: ["src/main.rs", "rustc --edition 2021 src/main.rs && ./main"],
+  rust: ["src/main.rs", "rustc --edition 2024 src/main.rs && ./main"],
   java: ["Main.java", "javac -J-XX:TieredStopAtLevel=1 *.java && java Main"],
-  c: ["main.c", "gcc -std=c11 main.c -pthread && ./a.out"],
+  c: ["main.c", "gcc -std=c23 main.c -pthread && ./a.out"],
 };
 
 /** Runs a language's example of docs/services/clients.md as it stands there, against the service `hello` of a home. */
