@@ -179,14 +179,13 @@ final class CellConnection {
       }
       socket.close();
       new HashMap<>(calls)
-          .forEach(
-              (id, call) -> {
-                boolean isUnseen =
-                    call.requestEnd > socket.writtenBytes()
-                        || goaway != null && id - goaway.lastId() > 0;
-                CellError error = loss(call).causedBy(cause);
-                call.fail(isUnseen ? error.unstarted() : error);
-              });
+          .forEach((id, call) -> {
+            boolean isUnseen =
+                call.requestEnd > socket.writtenBytes()
+                    || goaway != null && id - goaway.lastId() > 0;
+            CellError error = loss(call).causedBy(cause);
+            call.fail(isUnseen ? error.unstarted() : error);
+          });
       submitKeptBack();
     }
   }

@@ -153,11 +153,10 @@ final class OwnCases {
     var other = suite.hangAsync("java other");
     await("java other", SuiteClient.State.RUNNING);
     Thread caller = Thread.currentThread();
-    CompletableFuture.runAsync(
-        () -> {
-          await("java interrupted", SuiteClient.State.RUNNING);
-          caller.interrupt();
-        });
+    CompletableFuture.runAsync(() -> {
+      await("java interrupted", SuiteClient.State.RUNNING);
+      caller.interrupt();
+    });
     expectError("CANCELLED", "interrupted", () -> suite.hang("java interrupted"));
     // This thread writes while it is still marked as interrupted.
     var sum = suite.addAsync(1, 2);

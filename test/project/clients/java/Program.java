@@ -141,10 +141,9 @@ public final class Program {
     isLoaded.set(true);
     loads =
         IntStream.range(0, threads)
-            .mapToObj(
-                thread ->
-                    CompletableFuture.supplyAsync(
-                        () -> addWhileLoaded(suite, thread), task -> new Thread(task).start()))
+            .mapToObj(thread ->
+                CompletableFuture.supplyAsync(
+                    () -> addWhileLoaded(suite, thread), task -> new Thread(task).start()))
             .toList();
   }
 

@@ -2,10 +2,10 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { BuildFolder, Driver } from "../suite/driver_interface.ts";
 
-/** The last version that runs on Java 17. */
-const FORMATTER_VERSION = "1.28.0";
+const FORMATTER_VERSION = "2.0.0";
 /** These virtual machines run for seconds: the optimizing compiler would cost more than it saves. */
 const SHORT_RUN = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+/** A client runs on a node, with the JRE of its distribution. */
 const JAVAC = ["javac", ...SHORT_RUN.map((flag) => `-J${flag}`), "--release", "17", "-Xlint:all", "-Werror"];
 
 function sourcesIn(folder: string): string[] {
@@ -16,7 +16,7 @@ async function checkFormat({ toolsFolder, run }: BuildFolder, sources: readonly 
   const jar = join(toolsFolder, `google-java-format-${FORMATTER_VERSION}-all-deps.jar`);
   if (!existsSync(jar)) {
     await run([
-      ...["mvn", "--batch-mode", "--quiet", "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy"],
+      ...["mvn", "--batch-mode", "--quiet", "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"],
       `-Dartifact=com.google.googlejavaformat:google-java-format:${FORMATTER_VERSION}:jar:all-deps`,
       `-DoutputDirectory=${toolsFolder}`,
     ]);
