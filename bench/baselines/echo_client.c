@@ -12,7 +12,7 @@ int main(int argc, char **argv) {
   ssize_t request_bytes = atol(argv[2]), response_bytes = atol(argv[3]);
   char *buffer = calloc(1, request_bytes + response_bytes);
   int fd = socket(AF_UNIX, SOCK_STREAM, 0);
-  if (buffer == NULL || connect(fd, (struct sockaddr *)&address, sizeof address) != 0) return 1;
+  if (buffer == nullptr || connect(fd, (struct sockaddr *)&address, sizeof address) != 0) return 1;
   for (int calls; scanf("%d", &calls) == 1; fflush(stdout)) {
     for (int call = 0; call < calls; call++) {
       if (write(fd, buffer, request_bytes) != request_bytes) return 1;

@@ -158,7 +158,7 @@ static double near_side(struct ring *in, struct ring *out, int is_round_trip, in
 int main(int count, char **arguments) {
   int is_round_trip = count > 1 && strcmp(arguments[1], "round-trip") == 0;
   size_t byte_count = CONTROL_BYTES + 2 * (size_t)CAPACITY;
-  char *memory = mmap(NULL, byte_count, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  char *memory = mmap(nullptr, byte_count, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   int requests[2];
   if (memory == MAP_FAILED || pipe(requests) != 0) return 1;
   struct ring there = ring_at(memory, 0), back = ring_at(memory, 1);
@@ -173,7 +173,7 @@ int main(int count, char **arguments) {
   puts("{\"ready\":true}");
   fflush(stdout);
   int records;
-  for (char line[256]; fgets(line, sizeof line, stdin) != NULL;) {
+  for (char line[256]; fgets(line, sizeof line, stdin) != nullptr;) {
     if (sscanf(line, "{\"records\":%d}", &records) != 1) return 1;
     if (write(requests[1], &records, sizeof records) != sizeof records) return 1;
     double took = near_side(&back, &there, is_round_trip, records);

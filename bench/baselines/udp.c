@@ -44,7 +44,7 @@ static int receive(int fd, struct sockaddr_in address) {
   fflush(stdout);
   struct pollfd waited[] = {{fd, POLLIN, 0}, {0, POLLIN, 0}};
   for (long count = 0; poll(waited, 2, -1) > 0;) {
-    for (int got; (got = recvmmsg(fd, messages, BATCH, MSG_DONTWAIT, NULL)) > 0;) count += got;
+    for (int got; (got = recvmmsg(fd, messages, BATCH, MSG_DONTWAIT, nullptr)) > 0;) count += got;
     if (!waited[1].revents) continue;
     if (read(0, data, sizeof data) <= 0) return 0;
     report(count);
@@ -54,12 +54,12 @@ static int receive(int fd, struct sockaddr_in address) {
 }
 
 int main(int argc, char **argv) {
-  struct sockaddr_in address = {AF_INET, htons(argc > 3 ? atoi(argv[2]) : 0), {htonl(INADDR_LOOPBACK)}, {0}};
+  struct sockaddr_in address = {AF_INET, htons(argc > 3 ? atoi(argv[2]) : 0), {htonl(INADDR_LOOPBACK)}, {}};
   int fd = socket(AF_INET, SOCK_DGRAM, 0);
   for (int at = 0; at < BATCH; at++) {
     peers[at] = address;
     parts[at] = (struct iovec){data + at * BYTES, BYTES};
-    messages[at].msg_hdr = (struct msghdr){&peers[at], sizeof address, &parts[at], 1, NULL, 0, 0};
+    messages[at].msg_hdr = (struct msghdr){&peers[at], sizeof address, &parts[at], 1, nullptr, 0, 0};
   }
   if (argc <= 3) return receive(fd, address);
   long count = 0;

@@ -69,6 +69,7 @@ function compileC({ resources, progress }: CaseContext): string[] | undefined {
   const executable = join(resources.temporaryDirectory(), "udp");
   const { success, stderr } = Bun.spawnSync([
     compiler,
+    "-std=gnu23",
     "-O2",
     "-o",
     executable,

@@ -53,7 +53,7 @@ async function buildTypeScript(tools: Toolchain): Promise<Programs> {
 
 async function buildRust(tools: Toolchain): Promise<Programs> {
   await tools.generate("hello.rs");
-  await tools.run(["rustc", "--edition=2021", "-Copt-level=3", tools.copy("load/generated/calls.rs")]);
+  await tools.run(["rustc", "--edition=2024", "-Copt-level=3", tools.copy("load/generated/calls.rs")]);
   const peer = tools.peerFolder();
   await tools.run(["cargo", "build", "--release", "--quiet", "--target-dir=target"], peer);
   return { ours: [join(tools.folder, "calls")], reference: [join(peer, "target/release/grpc-calls")] };
@@ -70,7 +70,7 @@ async function buildJava(tools: Toolchain): Promise<Programs> {
 
 async function buildC(tools: Toolchain): Promise<Programs> {
   await tools.generate("hello.h");
-  await tools.run(["gcc", "-std=c11", "-O2", "-pthread", "-o", "calls", tools.copy("load/generated/calls.c")]);
-  await tools.run(["gcc", "-std=c11", "-O2", "-o", "echo", tools.copy("baselines/echo_client.c")]);
+  await tools.run(["gcc", "-std=c23", "-O2", "-pthread", "-o", "calls", tools.copy("load/generated/calls.c")]);
+  await tools.run(["gcc", "-std=c23", "-O2", "-o", "echo", tools.copy("baselines/echo_client.c")]);
   return { ours: [join(tools.folder, "calls")], reference: [join(tools.folder, "echo")] };
 }

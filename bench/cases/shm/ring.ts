@@ -80,6 +80,8 @@ async function ask(program: Program, records: number): Promise<number> {
 
 function compileC({ resources }: CaseContext, compiler: string): string {
   const executable = join(resources.temporaryDirectory(), "ring");
-  Bun.spawnSync([compiler, "-O2", "-o", executable, join(root, "baselines", "ring.c")], { stderr: "inherit" });
+  Bun.spawnSync([compiler, "-std=gnu23", "-O2", "-o", executable, join(root, "baselines", "ring.c")], {
+    stderr: "inherit",
+  });
   return executable;
 }

@@ -65,15 +65,13 @@ func rate(call func(), inFlight int, duration time.Duration) map[string]float64 
 	started := time.Now()
 	time.AfterFunc(duration, func() { isOver.Store(true) })
 	for range inFlight {
-		callers.Add(1)
-		go func() {
-			defer callers.Done()
+		callers.Go(func() {
 			var own int64
 			for ; !isOver.Load(); own++ {
 				call()
 			}
 			answered.Add(own)
-		}()
+		})
 	}
 	callers.Wait()
 	return map[string]float64{"callsPerSecond": float64(answered.Load()) / time.Since(started).Seconds()}

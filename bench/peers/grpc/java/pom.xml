@@ -4,7 +4,8 @@
   <artifactId>grpc-calls</artifactId>
   <version>0</version>
   <properties>
-    <grpc.version>1.73.0</grpc.version>
+    <maven.compiler.release>25</maven.compiler.release>
+    <grpc.version>1.86.0</grpc.version>
   </properties>
   <dependencies>
     <dependency>

@@ -5,7 +5,7 @@
 mod ports;
 
 use ports::{Outcome, Ports};
-use std::io::{stdin, BufRead, BufReader, Read, Write};
+use std::io::{BufRead, BufReader, Read, Write, stdin};
 use std::os::unix::process::parent_id;
 use std::process::{self, Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -20,7 +20,9 @@ fn main() -> Outcome<()> {
     iceoryx2::prelude::set_log_level(iceoryx2::prelude::LogLevel::Error);
     match &env::args().skip(1).collect::<Vec<_>>()[..] {
         [role, folder, bytes] if role == "server" => serve(folder, bytes.parse()?),
-        [folder, request_bytes, response_bytes] => measure(Client::start(folder, request_bytes.parse()?, response_bytes)?),
+        [folder, request_bytes, response_bytes] => {
+            measure(Client::start(folder, request_bytes.parse()?, response_bytes)?)
+        }
         _ => Err("usage: iceoryx2-calls FOLDER REQUEST_BYTES RESPONSE_BYTES".into()),
     }
 }

@@ -1,6 +1,7 @@
 //! gRPC's side of clients-rust: `program SOCKET`. To prost, a `String` has the bytes of both messages of hello.proto.
 
-use tonic::{client::Grpc, codec::ProstCodec, codegen::http::uri::PathAndQuery, transport::Endpoint, Request};
+use tonic::{Request, client::Grpc, codegen::http::uri::PathAndQuery, transport::Endpoint};
+use tonic_prost::ProstCodec;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
