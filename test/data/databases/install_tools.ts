@@ -10,7 +10,7 @@ import { TOOLS } from "./tools.ts";
 
 const SERVERS = ["redis-server", "redis-tools", "mariadb-server-core", "mariadb-client-core"];
 const DJANGO = ["python3-django", "python3-asgiref", "python3-sqlparse", "python3-psycopg2"];
-const BOLT = "go.etcd.io/bbolt@v1.3.10";
+const BOLT = "go.etcd.io/bbolt@v1.5.1";
 const BOLT_SERVER = readFileSync(join(import.meta.dir, "programs/bolt_server.go"), "utf8");
 
 await installTool(TOOLS.debian, "apt-get", SERVERS, (folder) => unpackDebianPackages(SERVERS, folder));

@@ -36,7 +36,7 @@ require("express")().get("/visit", (_, response) => {
 }).listen(process.env.PORT, process.env.HOST);`,
 };
 const GO = {
-  "go.mod": "module example.com/hello\n\ngo 1.19\n",
+  "go.mod": "module example.com/hello\n\ngo 1.27\n",
   "cmd/server/main.go": `package main
 import ("net/http"; "os")
 func main() {

@@ -38,9 +38,9 @@ const MAVEN = {
   ...JAVA,
   "pom.xml": `<project><modelVersion>4.0.0</modelVersion>
 <groupId>com.example</groupId><artifactId>app</artifactId><version>1</version>
-<properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target></properties>
+<properties><maven.compiler.release>25</maven.compiler.release></properties>
 <dependencies><dependency>
-<groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.11.0</version>
+<groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version>
 </dependency></dependencies></project>`,
 };
 const GRADLE = {
@@ -48,11 +48,11 @@ const GRADLE = {
   "settings.gradle": "",
   "build.gradle": `plugins { id "application" }
 repositories { mavenCentral() }
-dependencies { implementation "com.google.code.gson:gson:2.11.0" }
+dependencies { implementation "com.google.code.gson:gson:2.15.0" }
 application { mainClass = "com.example.App" }`,
 };
 const CARGO = {
-  "Cargo.toml": '[package]\nname = "app"\nversion = "0.1.0"\nedition = "2021"\n',
+  "Cargo.toml": '[package]\nname = "app"\nversion = "0.1.0"\nedition = "2024"\n',
   "src/main.rs": `use std::io::{Read, Write};
 fn main() {
   let address = format!("127.0.0.1:{}", std::env::var("PORT").unwrap());
