@@ -31,9 +31,9 @@ export class ListedCluster implements AsyncDisposable {
         TestGateway.start(cluster.node("pi")),
         TestGateway.start(cluster.node("vps"), ["--http", "127.0.0.2:0"]),
         cluster.node("pi").deploy("hello", GREETER),
-        cluster.node("vps").deploy("hello", GREETER),
         cluster.node("bare").deploy("lonely", GREETER),
       ]);
+      await cluster.node("pi").deploy("hello", GREETER, ["--on", "vps"]);
       const listed = new ListedCluster(cluster, pi, vps);
       await listed.untilListed("hello", ["pi", "vps"]);
       await listed.untilListed("lonely", ["pi"]);
@@ -64,11 +64,11 @@ export class ListedCluster implements AsyncDisposable {
 
   /** Runs `during` while `hello` is stopped on `vps`. */
   async withoutHelloOnVps(during: () => Promise<void>): Promise<void> {
-    await this.vps.node.ok(["stop", "hello"]);
+    await this.vps.node.ok(["stop", "hello", "--on", "vps"]);
     try {
       await during();
     } finally {
-      await this.vps.node.ok(["restart", "hello"]);
+      await this.vps.node.ok(["restart", "hello", "--on", "vps"]);
       await this.untilListed("hello", ["pi", "vps"]);
     }
   }
