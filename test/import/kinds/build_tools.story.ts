@@ -102,8 +102,9 @@ describe("an imported project serves its latest code", () => {
   let node: ClusterNode, gateway: TestGateway;
 
   beforeAll(async () => {
+    // These come first, because the system may have a Java that is older than the compiler.
     const interpreters = ["node", "java"].flatMap((name) => Bun.which(name) ?? []).map(dirname);
-    node = new ClusterNode("node", { env: { PATH: ["/usr/bin", "/bin", ...interpreters].join(":") } });
+    node = new ClusterNode("node", { env: { PATH: [...interpreters, "/usr/bin", "/bin"].join(":") } });
     await node.up();
     gateway = await TestGateway.start(node);
   });
