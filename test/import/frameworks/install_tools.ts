@@ -1,6 +1,6 @@
 /**
  * Makes a project of each framework with its own generator, and installs its dependencies. The generators of Nuxt and Astro
- * download their templates from GitHub, so their minimal layouts are written here. All versions run on Node 20.
+ * download their templates from GitHub, so their minimal layouts are written here.
  *
  * @takes 300 seconds
  */
@@ -10,8 +10,6 @@ import { installTool, run } from "../../harness/install_tool.ts";
 import { installedFolder } from "./projects_folder.ts";
 
 const INSTALL = "npm install --no-audit --no-fund";
-/** Later releases of the packages that Nuxt and Astro depend on need Node 22. */
-const INSTALL_FOR_NODE_20 = `${INSTALL} --before 2025-10-15`;
 const UV = join(installedFolder("uv"), "bin/uv");
 
 /** Writes `files` into the folder `site`, and runs a shell script there. */
@@ -29,22 +27,22 @@ function project(
   });
 }
 
-await installTool(installedFolder("uv"), PYTHON_VENV, ["0.9.5"], async (folder) => {
-  await run(["sh", "-ec", "python3 -m venv .; bin/pip install --quiet uv==0.9.5"], folder);
+await installTool(installedFolder("uv"), PYTHON_VENV, ["0.14.1"], async (folder) => {
+  await run(["sh", "-ec", "python3 -m venv .; bin/pip install --quiet uv==0.14.1"], folder);
 });
 await project(
   "fastapi",
   PYTHON_VENV,
-  `${UV} init --no-workspace --vcs none --no-pin-python; ${UV} add fastapi==0.119.0`,
+  `${UV} init --no-workspace --vcs none --no-pin-python; ${UV} add fastapi==0.171.0`,
   {
     "main.py":
       `from fastapi import FastAPI\n\napp = FastAPI()\n\n@app.get("/")\ndef root() -> str:\n    return "FastAPI"\n`,
   },
 );
-await project("django", PYTHON_VENV, `${UV} tool run --from django==5.2.7 django-admin startproject mysite .`, {
-  "requirements.txt": "Django==5.2.7\n",
+await project("django", PYTHON_VENV, `${UV} tool run --from django==6.1.4 django-admin startproject mysite .`, {
+  "requirements.txt": "Django==6.1.4\n",
 });
-await project("vite", "npm", `npx -y create-vite@9.4.1 . --template react-ts --no-interactive; ${INSTALL}`);
+await project("vite", "npm", `npx -y create-vite@9.4.2 . --template react-ts --no-interactive; ${INSTALL}`);
 await project(
   "sveltekit",
   "npm",
@@ -56,17 +54,17 @@ await project(
   "npm",
   `npx -y create-next-app@16.4.3 . --yes --empty --ts --app --no-eslint --no-tailwind --disable-git --skip-install; ${INSTALL}`,
 );
-await project("astro", "npm", INSTALL_FOR_NODE_20, {
-  "package.json": { type: "module", scripts: { build: "astro build" }, dependencies: { astro: "5.14.1" } },
+await project("astro", "npm", INSTALL, {
+  "package.json": { type: "module", scripts: { build: "astro build" }, dependencies: { astro: "7.5.8" } },
   "astro.config.mjs": `import { defineConfig } from "astro/config";\nexport default defineConfig({});\n`,
   "src/pages/index.astro": "<h1>Astro</h1>\n",
   ".gitignore": "dist/\n.astro/\nnode_modules/\n",
 });
-await project("nuxt", "npm", `${INSTALL_FOR_NODE_20} --ignore-scripts`, {
+await project("nuxt", "npm", `${INSTALL} --ignore-scripts`, {
   "package.json": {
     type: "module",
     scripts: { build: "nuxt build", postinstall: "nuxt prepare" },
-    dependencies: { nuxt: "4.1.3" },
+    dependencies: { nuxt: "4.8.0" },
   },
   "nuxt.config.ts": `export default defineNuxtConfig({ compatibilityDate: "2025-07-15" });\n`,
   "app/app.vue": "<template><h1>Nuxt</h1></template>\n",

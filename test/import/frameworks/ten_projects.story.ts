@@ -17,7 +17,7 @@ import { installedFolder } from "./projects_folder.ts";
 const EXPRESS = {
   "package.json": JSON.stringify({
     scripts: { start: "node index.js" },
-    dependencies: { "express": "5.3.0", "better-sqlite3": "12.4.1" },
+    dependencies: { "express": "5.3.0", "better-sqlite3": "13.3.0" },
   }),
   "index.js": `const db = require("better-sqlite3")(require("path").join(__dirname, "visits.db"));
 db.exec("create table if not exists visits (at)");
@@ -25,16 +25,7 @@ require("express")().get("/visit", (_, response) => {
   response.send("visit " + db.prepare("insert into visits values (1)").run().lastInsertRowid);
 }).listen(process.env.PORT, process.env.HOST);`,
 };
-/** The next release writes with Python's SQLite, because each install of better-sqlite3 compiles for a minute. */
-const NEXT_EXPRESS = {
-  "package.json": JSON.stringify({ scripts: { start: "node index.js" }, dependencies: { "express": "5.3.0" } }),
-  "index.js": `const file = require("path").join(__dirname, "visits.db");
-const insert = "import sqlite3, sys; db = sqlite3.connect(sys.argv[1], isolation_level=None); " +
-  "print(db.execute('insert into visits values (1)').lastrowid, end='')";
-require("express")().get("/visit", (_, response) => {
-  response.send("guest " + require("child_process").execFileSync("python3", ["-c", insert, file]));
-}).listen(process.env.PORT, process.env.HOST);`,
-};
+const NEXT_EXPRESS = { ...EXPRESS, "index.js": EXPRESS["index.js"].replace('"visit "', '"guest "') };
 const GO = {
   "go.mod": "module example.com/hello\n\ngo 1.27\n",
   "cmd/server/main.go": `package main
@@ -46,7 +37,7 @@ func main() {
 };
 const PROCFILE = {
   "Procfile": "web: gunicorn app:app\r\nworker: python jobs.py\r\nrelease: python migrate.py\r\n",
-  "requirements.txt": "flask==3.1.2\ngunicorn==23.0.0\n",
+  "requirements.txt": "flask==3.1.3\ngunicorn==27.0.1\n",
   "app.py": `import flask\napp = flask.Flask(__name__)\napp.get("/")(lambda: open("schema").read())\n`,
   "jobs.py": `import app, signal\nprint("working for", app.app.name)\nsignal.pause()\n`,
   "migrate.py": `open("schema", "a").write("migrated;")\n`,
@@ -64,7 +55,10 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
 
   beforeAll(async () => {
     laptop = cleanup.use(new CommandMachine());
-    vps = cleanup.use(new ClusterNode("vps", { env: { PATH: `/usr/bin:/bin:${dirname(Bun.which("node")!)}` } }));
+    // The latest frameworks need newer interpreters than the distribution's.
+    const python = await run(["python3", "-c", "import sys; print(sys.executable, end='')"], laptop.folder);
+    const PATH = [dirname(python), dirname(Bun.which("node")!), "/usr/bin", "/bin"].join(":");
+    vps = cleanup.use(new ClusterNode("vps", { env: { PATH } }));
     const hide = [laptop.folder, installedFolder(".")].map((folder) => `mount -t tmpfs none "${folder}"`);
     vps.command = ["unshare", "--mount", "sh", "-ec", `${hide.join("; ")}; exec "$@"`, "sh", ...vps.command];
     ssh = cleanup.use(SshServer.of(vps));
@@ -90,12 +84,8 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
       DO_NOT_TRACK: "1",
       ASTRO_TELEMETRY_DISABLED: "1",
       NUXT_TELEMETRY_DISABLED: "1",
-      // better-sqlite3 is compiled, as fast as possible, instead of downloaded from GitHub.
-      ...name === "express" && { npm_config_build_from_source: "true" },
       // Otherwise node-gyp downloads the headers of Node.
       npm_config_nodedir: join(realpathSync(Bun.which("node")!), "../.."),
-      CFLAGS: "-O0",
-      CXXFLAGS: "-O0",
     };
     for (const args of [["import"], ["deploy", ".", "--remote", "vps", "--observe", "0s"]]) {
       const { exit, stderr } = await laptop.cell(args, { cwd, env });
@@ -144,7 +134,7 @@ describe.skipIf(process.geteuid?.() !== 0 || lacksSsh() || lacksTools("unshare")
     );
   });
 
-  test.skipIf(lacksTools("npm", "g++", "python3"))("of express keeps its database in the next release", async () => {
+  test.skipIf(lacksTools("npm"))("of express keeps its database in the next release", async () => {
     await deploy("express", EXPRESS);
     expect(await page("express", "/visit")).toBe("visit 1");
     await deploy("express", NEXT_EXPRESS);

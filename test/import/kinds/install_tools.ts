@@ -7,7 +7,7 @@ import { installTool, run } from "../../harness/install_tool.ts";
 import { toolsFolder } from "./tools_folder.ts";
 
 const OF_CONDA = ["gradle", "hugo", "openjdk=25"];
-const OF_NPM = ["pnpm@10.18.3", "yarn@1.22.22"];
+const OF_NPM = ["pnpm@12.31.0", "yarn@1.22.22"];
 
 await installTool(toolsFolder("conda"), "micromamba", OF_CONDA, async (folder) => {
   await run(["micromamba", "create", "-qy", "-p", `${folder}/env`, "-c", "conda-forge", ...OF_CONDA], folder);
