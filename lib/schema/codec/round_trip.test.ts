@@ -111,10 +111,14 @@ function holds(value: unknown, condition: (part: unknown) => boolean): boolean {
   return (value instanceof Set ? [...value] : Object.entries(value).flat()).some((part) => holds(part, condition));
 }
 
-/** What @msgpack/msgpack does not keep: it writes -0 as 0, drops byte order marks and reads maps as objects. */
+/**
+ * What @msgpack/msgpack does not keep: it writes -0 as 0, drops byte order marks, reads maps as objects, and refuses the key
+ * "constructor".
+ */
 function isBeyondPlain(value: unknown): boolean {
+  const keys = value instanceof Map ? [...value.keys()] : Object.keys(value instanceof Object ? value : {});
   return Object.is(value, -0) || (typeof value === "string" && value.startsWith("\ufeff")) ||
-    (value instanceof Map && [...value.keys()].some((key) => typeof key !== "string"));
+    keys.some((key) => typeof key !== "string" || key === "constructor");
 }
 
 /** A value in the types of plain MessagePack. */
