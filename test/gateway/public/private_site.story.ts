@@ -191,13 +191,18 @@ describe.skipIf(process.platform !== "linux" && skipsWithout("more addresses of 
   test("the error page stays private after a reboot of the public node while the site's node is away", async () => {
     await deploy(PRIVATE);
     await untilStatus(200, INSIDER);
-    await Promise.all([board.kill(), vps.kill()]);
+    await board.kill();
+    // A killed agent may not have stored the last 200 ms of records yet, and would still ask for the password.
+    await vps.ok(["down"]);
+    await vps.kill();
     await vps.up();
     await startGateway();
+    let answer = "";
     await until(async () => {
       expect(await send(OUTSIDER, requestFor("/"))).not.toContain("inside");
-      return /^HTTP\S+ 503 .*x-frame-options: DENY.*inside, but down/is.test(await send(INSIDER, requestFor("/")));
-    }, "the error page");
+      answer = await send(INSIDER, requestFor("/"));
+      return /^HTTP\S+ 503 .*x-frame-options: DENY.*inside, but down/is.test(answer);
+    }, () => `the error page, instead of ${answer}`);
     await untilStatus(404, OUTSIDER);
   });
 });
