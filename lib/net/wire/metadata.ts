@@ -60,6 +60,8 @@ export interface Metadata {
   span?: string | undefined;
   /** The id that a gateway has given to the HTTP request that caused the call. */
   requestId?: string | undefined;
+  /** The ids of the keyed calls that wait for this call, separated by spaces. Their services find cycles by them. */
+  turns?: string | undefined;
 }
 
 /** Writes the metadata of one client's calls; what is the same for all of them is encoded once. */
@@ -94,12 +96,13 @@ export class MetadataWriter {
     http?: Uint8Array,
     span?: string,
     requestId?: string,
+    turns?: string,
   ): void {
     const { serviceEntry } = this;
     const count = (deadlineMs === undefined ? 0 : 1) + (trace === undefined ? 0 : 1) +
       (serviceEntry.length === 0 ? 0 : 1) + (priority === undefined ? 0 : 1) + (isTimed ? 1 : 0) +
       (event === undefined ? 0 : 1) + (http === undefined ? 0 : 1) + (span === undefined ? 0 : 1) +
-      (requestId === undefined ? 0 : 1);
+      (requestId === undefined ? 0 : 1) + (turns === undefined ? 0 : 1);
     writer.reserve(1 + DEADLINE_KEY.length + UINT_BYTES_MAX + serviceEntry.length + TRACE_KEY.length);
     writer.bytes[writer.length++] = 0x80 | count;
     if (deadlineMs !== undefined) {
@@ -122,6 +125,10 @@ export class MetadataWriter {
     if (requestId !== undefined) {
       writeAscii(writer, "request");
       writeAscii(writer, requestId);
+    }
+    if (turns !== undefined) {
+      writeAscii(writer, "turns");
+      writeAscii(writer, turns);
     }
   }
 }
@@ -202,6 +209,7 @@ export function clearMetadata(metadata: Metadata): void {
   metadata.http = undefined;
   metadata.span = undefined;
   metadata.requestId = undefined;
+  metadata.turns = undefined;
 }
 
 /**
@@ -231,7 +239,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
 function readOther(cursor: Cursor, into: Metadata): void {
   const key = readAscii(cursor);
   if (key === "deadline") into.deadlineMs = readUint(cursor);
-  else if (key === "trace" || key === "service" || key === "span") into[key] = readAscii(cursor);
+  else if (key === "trace" || key === "service" || key === "span" || key === "turns") into[key] = readAscii(cursor);
   else if (key === "request") into.requestId = readAscii(cursor);
   else if (key === "priority") into.priority = PRIORITIES[readUint(cursor)];
   else if (key === "timed") into.isTimed = readUint(cursor) > 0 || undefined;

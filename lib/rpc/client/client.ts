@@ -20,7 +20,7 @@ import {
 import { type Fallback, PendingCall, type PendingCallOwner } from "./pending_call.ts";
 import type { CallOptions } from "./call_options.ts";
 import { RemoteStream } from "./remote_stream.ts";
-import { currentActiveCall } from "../server/mod.ts";
+import { type ActiveCall, currentActiveCall, currentTurns } from "../server/mod.ts";
 import { waitSync, whyNotSync } from "./sync_call.ts";
 
 /** The timeout of reserved methods such as `hello`. */
@@ -264,7 +264,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     fallback?: Fallback,
   ): Promise<unknown> {
     const parent = currentActiveCall();
-    const ahead = options === undefined && parent === undefined ? this.sendAhead(name, args) : undefined;
+    const ahead = options === undefined && isPlain(parent) ? this.sendAhead(name, args) : undefined;
     return new Promise((resolve, reject) => {
       const call = new PendingCall(this, name, args, options, parent, resolve, reject, fallback);
       this.submit(call, DEFAULT_TIMEOUT_MS, ahead);
@@ -284,7 +284,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
       throw notStartedError("FAILED_PRECONDITION", message);
     }
     const parent = currentActiveCall();
-    const ahead = options === undefined && parent === undefined ? this.sendAhead(name, args) : undefined;
+    const ahead = options === undefined && isPlain(parent) ? this.sendAhead(name, args) : undefined;
     let result: unknown;
     let failure: CellError | undefined;
     const succeed = (value: unknown) => void (result = value);
@@ -444,3 +444,8 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
 }
 
 function ignore(): void {}
+
+/** Whether a call inherits nothing from the code that makes it. */
+function isPlain(parent: ActiveCall | undefined): boolean {
+  return parent === undefined && currentTurns(parent) === undefined;
+}

@@ -1,7 +1,7 @@
 import { CellError, type Code, withReason } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { CANCEL_LATE, CANCEL_OVERTAKEN, type Priority } from "../../net/wire/mod.ts";
-import { type ActiveCall, type Child, outsideCalls, runAs } from "../server/mod.ts";
+import { type ActiveCall, type Child, currentTurns, outsideCalls, runAs } from "../server/mod.ts";
 import {
   type Context,
   type DeadlineQueue,
@@ -84,6 +84,8 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   declare private span: Span | undefined;
   /** The call's dashboard span, if its parent call is recorded. */
   declare recorded: OpenSpan | undefined;
+  /** See `Metadata.turns`. */
+  declare turns: string | undefined;
   declare private signal: AbortSignal | undefined;
   /** The timeout from the call's or the client's options, if any. */
   declare private givenMs: number | undefined;
@@ -119,7 +121,10 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     private readonly resolve: (value: unknown) => void,
     private readonly reject: (error: CellError) => void,
     private readonly fallback: Fallback | undefined,
-  ) {}
+  ) {
+    const turns = currentTurns(parent);
+    if (turns !== undefined) this.turns = turns;
+  }
 
   get link(): Link {
     return this.client.connection.link;

@@ -99,8 +99,12 @@ export class ActiveCall
   declare isHealthCheck: true | undefined;
   /** The event's metadata, if the call delivers an event. */
   declare event: EventStamp | undefined;
-  /** The size of the arguments, if the call delivers an event. */
-  declare private eventBytes: number | undefined;
+  /** The size of the arguments, if the call may wait for a key. */
+  declare private argumentBytes: number | undefined;
+  /** The call's place in the queue of its key; see `HandlerOptions.takeTurn`. */
+  declare turn: { leave(): void } | undefined;
+  /** `Metadata.turns` as it arrived. A keyed call adds its own id. */
+  declare turns: string | undefined;
   /** The HTTP request behind the call, as it arrived and as it was parsed. */
   declare http: Uint8Array | undefined;
   declare private parsedHttp: HttpRequestContext | undefined;
@@ -212,6 +216,7 @@ export class ActiveCall
       overtime: undefined,
       controller: undefined,
       children: undefined,
+      turns: undefined,
     };
     return Object.assign(Object.create(this), answered);
   }
@@ -278,12 +283,20 @@ export class ActiveCall
     if (streamParam !== -1) args[streamParam] = this.incoming = new IncomingStream(this);
     this.args = args;
     if (this.event === undefined) return this.onKeyFree(bytes);
-    this.eventBytes = bytes;
+    this.argumentBytes = bytes;
     this.hold();
     this.served.sequencer.enter(this, this.event.id, args[0]);
   }
 
-  onKeyFree(bytes = this.eventBytes!): void {
+  onKeyFree(bytes = this.argumentBytes!): void {
+    const { takeTurn } = this.served;
+    if (takeTurn === undefined) return this.onTurn(bytes);
+    this.argumentBytes = bytes;
+    takeTurn(this, this.args!);
+  }
+
+  /** Lets the call go on to the limits of its method, when no other call has its key. */
+  onTurn(bytes = this.argumentBytes!): void {
     const { slicer } = this.connection.server;
     if (slicer !== undefined && slicer.isBusy) slicer.add(this, bytes);
     else this.proceed();
@@ -368,6 +381,7 @@ export class ActiveCall
     this.close(isError && !isBlameless ? (error.cause === LATE ? LATE : error).code : undefined);
     this.incoming?.fail(error);
     this.interruptHandler(error);
+    if (!this.hasStarted) this.turn?.leave();
     if (this.event === undefined) return;
     if (!this.hasStarted) this.releaseKey(this.event);
     else if (this.isRunning) this.served.sequencer.abandon(this, performance.now());
@@ -514,9 +528,10 @@ export class ActiveCall
     this.makeWay();
   }
 
-  /** Releases the concurrency slot and the event key, so that waiting calls can run. */
+  /** Releases the concurrency slot and the key, so that waiting calls can run. */
   private makeWay(): void {
     this.served.gate?.leave();
+    this.turn?.leave();
     if (this.event !== undefined) this.served.sequencer.leave(this);
   }
 

@@ -1,10 +1,11 @@
 import { currentActiveCall, runAs } from "./active_call.ts";
+import { withScope } from "./key_scope.ts";
 import type { ServerCall } from "./server_call.ts";
 
-/** Runs a function as if its call had been answered: the deadline and the cancellation of that call do not reach it. */
+/** Runs a function as if its call had been answered: the deadline, the cancellation and the key of that call do not reach it. */
 export function detached<R>(run: () => R): R {
   const call = currentActiveCall();
-  return call === undefined ? run() : runAs(call.asAnswered(), () => run());
+  return call === undefined ? withScope(undefined, run) : runAs(call.asAnswered(), () => run());
 }
 
 /** Returns the current call, unless it has ended. Work that continues after the answer inherits nothing. */

@@ -453,6 +453,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     if (event !== undefined) call.event = event;
     if (metadata.http !== undefined) call.http = metadata.http;
     if (metadata.requestId !== undefined) call.receivedRequestId = metadata.requestId;
+    if (metadata.turns !== undefined) call.turns = metadata.turns;
     if (!isSwept) call.fixDeadline(arrivedAt);
     this.caller ??= server.callers.of(call.namedCaller);
     this.calls.add(call);

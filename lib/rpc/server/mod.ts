@@ -11,6 +11,7 @@
 export { type ActiveCall, type Child, currentActiveCall, outsideCalls, runAs } from "./active_call.ts";
 export { currentCall, detached, markHealthCheck, openCall } from "./call_context.ts";
 export type { ProcessOrigin } from "./caller_identity.ts";
+export { currentScope, currentTurns, type KeyScope, withScope } from "./key_scope.ts";
 export type { Handler, HandlerOptions } from "./served_method.ts";
 export { createServer, type RpcServer } from "./server.ts";
 export type { ServerLogEntry } from "./server_options.ts";

@@ -25,6 +25,7 @@ export class RequestMetadata implements Metadata {
   http: Uint8Array | undefined = undefined;
   span: string | undefined = undefined;
   requestId: string | undefined = undefined;
+  turns: string | undefined = undefined;
 
   /** The bytes of the last metadata map that held only the caller's service name. `rememberedService` is that name. */
   private rememberedBytes = new Uint8Array(0);
@@ -42,9 +43,9 @@ export class RequestMetadata implements Metadata {
       return start + this.rememberedBytes.length;
     }
     const argsStart = readMetadata(bytes, start, end, this);
-    const { deadlineMs, trace, service, priority, isTimed, event, http, span, requestId } = this;
+    const { deadlineMs, trace, service, priority, isTimed, event, http, span, requestId, turns } = this;
     const isConstant =
-      (deadlineMs ?? trace ?? priority ?? isTimed ?? event ?? http ?? span ?? requestId) === undefined &&
+      (deadlineMs ?? trace ?? priority ?? isTimed ?? event ?? http ?? span ?? requestId ?? turns) === undefined &&
       service !== undefined;
     if (isConstant && argsStart - start <= REMEMBERED_BYTES_MAX) {
       this.rememberedBytes = bytes.slice(start, argsStart);

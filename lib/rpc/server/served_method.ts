@@ -1,7 +1,7 @@
 import { CellError, type Code, notStartedError } from "../../base/mod.ts";
 import { compileMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { type Gene, geneOf, type OutcomeTotals } from "../../net/wire/mod.ts";
-import { EventSequencer, MethodLimiter } from "../admission/mod.ts";
+import { EventSequencer, MethodLimiter, type WaitingForTurn } from "../admission/mod.ts";
 import { LatencyHistogram, LatencySampler } from "../stats/mod.ts";
 import {
   DEFAULT_TIMEOUT_MS,
@@ -34,6 +34,11 @@ export interface HandlerOptions {
   maxConcurrency?: number;
   /** The key of an event: deliveries with one key run one at a time. @default events have no key */
   keyOf?: (event: unknown) => string | undefined;
+  /**
+   * Queues a call behind the others of its key, before any limit of the method counts it. It sets the call's `turn`, and
+   * calls its `onTurn` or `shed`. @default calls have no key
+   */
+  takeTurn?: (call: WaitingForTurn, args: readonly unknown[]) => void;
 }
 
 /** One method of a server: its signature, its function, its counters. */
@@ -56,6 +61,7 @@ export class ServedMethod {
    */
   gate: MethodLimiter | undefined;
   private readonly wantsGate: boolean;
+  readonly takeTurn: HandlerOptions["takeTurn"];
 
   private readonly limitMs: number | undefined;
   private readonly defaultLimitMs: number;
@@ -91,6 +97,7 @@ export class ServedMethod {
     const hasStreams = this.hasStreams = this.streamParam !== -1 || this.method.resultStream === true;
     this.proxyKind = proxyKindOf(name);
     this.hasLatency = !hasStreams || this.proxyKind === "http";
+    this.takeTurn = handler.options?.takeTurn;
     this.limitMs = timeoutMs;
     this.defaultLimitMs = timeoutMs ?? (hasStreams ? Infinity : DEFAULT_TIMEOUT_MS);
     this.mayWait = hasStreams || maxConcurrency !== Infinity;
