@@ -1,0 +1,6 @@
+/**
+ * The files of the keys, in the folder `KEYS_FOLDER` of a service's data. A key's database has a name from which the key
+ * can be read, so there is no index that a crash or a restore could leave behind. A key that is too long for a name has
+ * a hash in it, and a *label* beside it.
+ */
+export { fileNameOf, isHashed, KEPT_FILE, keyOfFileName, LABEL_SUFFIX, pulledNameOf, RESTORE_FOLDER, RESTORED_FILE } from "./key_names.ts";
