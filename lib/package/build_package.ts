@@ -21,6 +21,7 @@ import {
   readServiceConfig,
   type ServiceConfig,
   stagedEvents,
+  withDataTable,
   withImageDefaults,
   withPeers,
 } from "./config/mod.ts";
@@ -121,9 +122,13 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   const entry = serviceSource(fileOrFolder, options.name, stage);
   const { name, hasConfig } = entry;
   assertUserServiceName(name);
-  const given: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
+  const written: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
   // The code refers to its own service without the prefix and the stage.
   const plain = shortName(name, options);
+  const first = entry.kind === "typescript"
+    ? await readSourceSchema(entry.file, plain, options.schemaCommand)
+    : undefined;
+  const given = first?.keyed === undefined ? written : withDataTable(written);
   const config = withPeers(options.configure?.(given) ?? given, plain, options.network ?? options.app?.network);
   const ofStage = stage && hasConfig ? droppedWritablePaths(readServiceConfig(entry.folder).capsid, config.capsid) : [];
   if (entry.kind !== "typescript") {
@@ -131,7 +136,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     return { ...built, warnings: [...built.warnings, ...ofStage], hasConfig };
   }
   const { file } = entry;
-  const { source, code } = await consistentSource({ ...entry, name: plain, config }, options);
+  const { source, code } = await consistentSource({ ...entry, name: plain, config }, first!, options);
   const events = source.events && stagedEvents(source.events, stage?.name);
   const { origins, defaultClass, eventPlaces: places } = source;
   const schema = withProxyMethods({ ...source.schema, name }, programSettings(config));
@@ -150,6 +155,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     imports: recorded.imports,
     ...recorded.openImports && { openImports: recorded.openImports },
     ...events && { events },
+    ...source.keyed && { keyed: source.keyed },
   });
   await code.tryStored?.(stored.sha256);
   const warnings = [
@@ -264,6 +270,7 @@ async function store(
     | "imports"
     | "openImports"
     | "events"
+    | "keyed"
     | "image"
     | "sidecarImages"
   >,
@@ -316,9 +323,10 @@ function withNativeModules(tree: PackedCode["tree"], code: readonly NativeCode[]
 /** Returns a schema and code from the same version of the source, even while it is being edited. */
 async function consistentSource(
   { file, name, config, folder }: SourceEntry,
+  first: ReadResult,
   { schemaCommand, trialCommand, isPublished, macroCommand, opened = [] }: BuildOptions,
 ) {
-  let source = await readSourceSchema(file, name, schemaCommand);
+  let source = first;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     assertRunnable(file, source);
     const code = await packCode({
@@ -334,12 +342,14 @@ async function consistentSource(
     // Read the schema again to detect an edit during the build. Without an edit, it comes from the cache.
     const later = await readSourceSchema(file, name, schemaCommand);
     if (isSame(source, later)) return { source, code };
+    // Keys decide whether `config` has `[cell.data]`.
+    if ((later.keyed === undefined) !== (first.keyed === undefined)) break;
     source = later;
   }
   throw new CellError("ABORTED", `building ${file}: it changed while it was being built. Try again.`);
 }
 
 function isSame(a: ReadResult, b: ReadResult): boolean {
-  return JSON.stringify([a.schema, a.origins, a.defaultClass, a.remoteImports, a.runtimeOptions, a.events]) ===
-    JSON.stringify([b.schema, b.origins, b.defaultClass, b.remoteImports, b.runtimeOptions, b.events]);
+  const parts = ["schema", "origins", "defaultClass", "remoteImports", "runtimeOptions", "events", "keyed"] as const;
+  return parts.every((part) => JSON.stringify(a[part]) === JSON.stringify(b[part]));
 }

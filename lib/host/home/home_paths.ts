@@ -98,6 +98,16 @@ export function dataDirectory(service?: string): string {
 }
 
 /**
+ * Returns the folder with the runs and keyed databases of a service under `cell run`. They stay apart from those of a
+ * deployed service with the same name. Created and checked like `runDirectory`.
+ */
+export function runDataDirectory(service: string): string {
+  const path = join(innerDirectory("run-data"), service);
+  ensure(path, INNER_FORBIDDEN_BITS);
+  return path;
+}
+
+/**
  * The suffix of files in `data/` that backups exclude. They describe this machine's current state, and would be wrong
  * after a restore.
  */

@@ -83,6 +83,7 @@ export {
   recordsFile,
   registryDirectory,
   restoredEventsFolder,
+  runDataDirectory,
   runDirectory,
   sealedFolder,
   socketFile,

@@ -18,6 +18,11 @@ export function dataSettings(source: { readonly settings?: WrittenSettings }): D
   };
 }
 
+/** Adds an empty `[cell.data]` to a configuration that lacks the table. */
+export function withDataTable<Config extends { readonly settings?: WrittenSettings }>(config: Config): Config {
+  return { ...config, settings: { [DATA_TABLE]: {}, ...config.settings } };
+}
+
 /** Whether a release runs only on nodes that can intercept writes. A database server without the key runs on any. */
 export function requiresInterception({ settings }: { readonly settings?: WrittenSettings }): boolean {
   return valuesOrDefaults(CELL_KEYS.data, settings).openFiles === true;

@@ -2,7 +2,7 @@
 export { CELL_KEYS } from "./cell_keys.ts";
 export { SERVICE_NAME } from "./cell_value_types.ts";
 export { parseHosts, SECRET_NAME } from "../../service/http_settings/mod.ts";
-export { type DataSettings, dataSettings, defaultDataSettings } from "./data_settings.ts";
+export { type DataSettings, dataSettings, defaultDataSettings, withDataTable } from "./data_settings.ts";
 export { IMAGE_HEALTH_CHECK } from "./health_keys.ts";
 export { type ImageDefaults, withImageDefaults } from "./image_defaults.ts";
 export * from "./package_images.ts";

@@ -1,7 +1,15 @@
 import { type AppNames, assertStageName, CellError, GUARDS, type Stage, toCellError } from "../../base/mod.ts";
 import { type CapsidSettings, parseCapsidSettings } from "../../host/sandbox/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
-import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents, sortedByName } from "../../schema/mod.ts";
+import {
+  type KeyedService,
+  parseKeyedService,
+  parseSchema,
+  parseServiceEvents,
+  type Schema,
+  type ServiceEvents,
+  sortedByName,
+} from "../../schema/mod.ts";
 import type { MethodOrigin, RemoteImports } from "../../schema/typescript/mod.ts";
 import { isOpenName, type ServiceRouting, usableServiceRouting } from "../../service/mod.ts";
 import type { WrittenSettings } from "../../host/toml/mod.ts";
@@ -71,6 +79,8 @@ export interface PackageManifest {
   capsid?: CapsidSettings;
   /** The events that the service handles and publishes. Absent if there are none. */
   events?: ServiceEvents;
+  /** The service's keyed methods and workflows. Absent if there are none. */
+  keyed?: KeyedService;
   /** Whether a release starts beside the previous one, or after it has stopped. If absent, the agent decides. */
   swap?: "beside" | "after";
   /** Set if a node may run at most one instance, because the service stores its data in its folder. */
@@ -124,6 +134,7 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     ...(manifest.isPublic && { isPublic: true }),
     ...(manifest.routing === undefined ? {} : { routing: manifest.routing }),
     ...(manifest.events === undefined ? {} : { events: manifest.events }),
+    ...manifest.keyed && { keyed: manifest.keyed },
     ...(swap === undefined ? {} : { swap }),
     ...(manifest.isSingle && { isSingle: true }),
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
@@ -221,6 +232,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
     ...(fields["capsid"] === undefined ? {} : { capsid: parseCapsidSettings(fields["capsid"]) }),
     ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
+    ...(fields["keyed"] !== undefined && { keyed: parseKeyedService(fields["keyed"]) }),
     // Ignore a value of `swap` that only a later version knows, so that the agent chooses how to replace the instances.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(fields["isSingle"] === true && { isSingle: true }),

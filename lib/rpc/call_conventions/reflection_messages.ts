@@ -15,6 +15,7 @@ export const Reflection = {
   timing: 0xfffb,
   extend: 0xfffa,
   spans: 0xfff9,
+  manage: 0xfff8,
 } as const;
 /** Indexes from here on are reserved for reflection. */
 export const REFLECTION_FIRST = 0xfff0;

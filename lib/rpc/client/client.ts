@@ -25,6 +25,8 @@ import { waitSync, whyNotSync } from "./sync_call.ts";
 
 /** The timeout of reserved methods such as `hello`. */
 const REFLECTION_TIMEOUT_MS = 10 * SECOND;
+/** An operator's request may wait for a call that holds its key. */
+const MANAGE_TIMEOUT_MS = 60 * SECOND;
 /** The maximum number of calls that a client queues while its connection has no capacity. */
 export const WAITING_CALLS_MAX = 65_536;
 
@@ -67,6 +69,8 @@ export interface RpcClient extends AsyncDisposable {
    * validated.
    */
   spans(lastId: string | undefined): Promise<unknown>;
+  /** Sends an operator's request, such as to cancel a run. See `ServerOptions.manage`. The result is not validated. */
+  manage(request: string, args: readonly unknown[]): Promise<unknown>;
   /**
    * Sends a fresh `hello`, which also requests the CPU and memory use. It has no deadline, and does not keep the
    * process alive. Only one may be in flight.
@@ -239,6 +243,10 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
 
   async spans(lastId: string | undefined): Promise<unknown> {
     return await this.reflect("spans", Reflection.spans, [lastId ?? null]);
+  }
+
+  manage(request: string, args: readonly unknown[]): Promise<unknown> {
+    return this.reflect("manage", Reflection.manage, [request, ...args], false, MANAGE_TIMEOUT_MS);
   }
 
   async ping(): Promise<Hello> {
@@ -421,9 +429,15 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
    * Calls a reserved method. Several calls may wait for the answer, so it has no parent call and is not cancelled with
    * the first of them.
    */
-  private reflect(name: string, index: number, args: unknown[], isBackground = false): Promise<unknown> {
+  private reflect(
+    name: string,
+    index: number,
+    args: unknown[],
+    isBackground = false,
+    timeoutMs = REFLECTION_TIMEOUT_MS,
+  ): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const limitMs = pathTimeoutMs(REFLECTION_TIMEOUT_MS, "call", this.pathRttMs);
+      const limitMs = pathTimeoutMs(timeoutMs, "call", this.pathRttMs);
       const options = { timeoutMs: isBackground ? Infinity : limitMs };
       const call = new PendingCall(this, name, args, options, undefined, resolve, reject, undefined);
       call.method = reservedMethod(name, index);

@@ -1,4 +1,13 @@
-import { ANYONE, CellError, type Code, notStartedError, orElse, pathTimeoutMs, unserved } from "../../base/mod.ts";
+import {
+  ANYONE,
+  CellError,
+  type Code,
+  notStartedError,
+  orElse,
+  pathTimeoutMs,
+  toCellError,
+  unserved,
+} from "../../base/mod.ts";
 import { countStreamGarbage, describePeer, type Link, type LinkReceiver, type Peer } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
@@ -483,6 +492,9 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
     const argsStart = this.metadata.read(frame);
     const { reflection } = this.server;
     const { peer } = this.link;
+    if (frame.method === Reflection.manage) {
+      return void this.answerLater({ ...frame }, reflection.manage(peer, frame.bytes, argsStart, frame.end));
+    }
     const answer = frame.method === Reflection.timing && !isUnauthenticated(peer)
       ? this.timing ?? null
       : frame.method === Reflection.extend
@@ -494,6 +506,19 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
       (answer as Hello).isRefused = true;
     }
     this.frames.reflection(frame, (writer) => reflection.encode(answer, writer));
+    this.commit();
+  }
+
+  /** Answers a reserved method that is asynchronous. `frame` is a copy, because the reader reuses its frame. */
+  private async answerLater(frame: Frame, result: Promise<unknown>): Promise<void> {
+    await Promise.allSettled([result]);
+    if (this.closed) return;
+    try {
+      const answer = await result;
+      this.frames.reflection(frame, (writer) => this.server.reflection.encode(answer, writer));
+    } catch (thrown) {
+      this.frames.refusal(frame.method, frame.callId, toCellError(thrown));
+    }
     this.commit();
   }
 

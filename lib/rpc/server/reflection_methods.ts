@@ -1,5 +1,5 @@
 import { CellError, type GrowableBuffer, notStartedError } from "../../base/mod.ts";
-import type { Peer } from "../../net/mod.ts";
+import type { LocalPeer, Peer } from "../../net/mod.ts";
 import { type Codec, compareMethods, parseMethod, positionsOf, type Schema, unknownCodec } from "../../schema/mod.ts";
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
 import { type RecordedSpan, spansAfter } from "../recording/mod.ts";
@@ -82,6 +82,18 @@ export class ServerReflection {
     return null;
   }
 
+  /** Returns the result of an operator's request. Throws PERMISSION_DENIED at once for any other peer. */
+  manage(peer: Peer, bytes: Uint8Array, start: number, end: number): Promise<unknown> {
+    this.assertOperator(peer, "managing a service");
+    if (peer.uid !== 0 && peer.uid !== process.geteuid?.()) {
+      throw notStartedError("PERMISSION_DENIED", "managing a service: only its own user and root may do that");
+    }
+    const { options: { manage }, schema } = this.server;
+    const [request, ...args] = this.args(bytes, start, end);
+    if (manage === undefined) throw notStartedError("NOT_FOUND", `${schema.name} has neither keys nor workflows`);
+    return Promise.try(manage, String(request), args);
+  }
+
   encode(answer: unknown, writer: GrowableBuffer): void {
     this.codec ??= unknownCodec("result");
     this.codec.encode(answer, writer);
@@ -115,10 +127,13 @@ export class ServerReflection {
    * because spans name other services and their paths.
    */
   private spans(peer: Peer, lastId: unknown): RecordedSpan[] {
-    if (peer.kind === "process" && this.server.options.originOf?.(peer)?.isSandboxed === false) {
-      return spansAfter(lastId);
-    }
-    const message = "reading spans: only processes of this machine that are in no sandbox may do that";
+    this.assertOperator(peer, "reading spans");
+    return spansAfter(lastId);
+  }
+
+  private assertOperator(peer: Peer, attempt: string): asserts peer is LocalPeer {
+    if (peer.kind === "process" && this.server.options.originOf?.(peer)?.isSandboxed === false) return;
+    const message = `${attempt}: only processes of this machine that are in no sandbox may do that`;
     throw notStartedError("PERMISSION_DENIED", message);
   }
 

@@ -49,6 +49,11 @@ export interface ServerOptions {
    * (`../admission/time_slicer.ts`). @default false
    */
   shedsLoad?: boolean;
+  /**
+   * Answers an operator's request, which only the owner's processes outside of a sandbox may send. It is no method of the
+   * schema, so no client, gateway or other service can name it. @default every request is NOT_FOUND
+   */
+  manage?: (request: string, args: unknown[]) => unknown;
   /** Returns the routing hints to include in `hello`. */
   advice?: () => object;
   /** Samples calls and exports their spans. @default no call is recorded */

@@ -11,6 +11,7 @@ export interface WrittenOptions {
   cron?: string;
   timeZone?: string;
   shardBy?: string;
+  workflow?: boolean;
   only?: readonly (string | number | bigint)[];
   ranges?: readonly number[];
   order?: "key" | "none";
@@ -47,8 +48,8 @@ interface Rule {
   /** The text that follows "expected " in an error. */
   expected: string;
   example: string;
-  /** Another option that must be set for this option to have an effect. */
-  needs?: "on" | "shardBy" | "cron";
+  /** The other options that must be set for this option to have an effect. */
+  needs?: readonly ("on" | "shardBy" | "cron")[];
   holds(value: unknown): boolean;
 }
 
@@ -75,23 +76,23 @@ const RULES: { readonly [Name in keyof Required<WrittenOptions>]: Rule } = {
     holds: (value) => typeof value === "string" && EVENT_NAME.test(value),
   },
   cron: { expected: "a cron expression", example: '"0 3 * * *"', holds: isText },
-  timeZone: { expected: "the name of a time zone", example: '"Europe/Berlin"', needs: "cron", holds: isText },
+  timeZone: { expected: "the name of a time zone", example: '"Europe/Berlin"', needs: ["cron"], holds: isText },
   shardBy: {
-    expected: "the name of a field",
+    expected: "the name of a parameter or a field",
     example: '"customerId"',
-    needs: "on",
     holds: (value) => typeof value === "string" && value.length <= 256 && !value.split(".").includes(""),
   },
+  workflow: { expected: "true or false", example: "true", holds: (value) => typeof value === "boolean" },
   only: {
     expected: `a list of 1 to ${LIST_LENGTH_MAX} texts or numbers`,
     example: '["eu", "us"]',
-    needs: "shardBy",
+    needs: ["shardBy", "on"],
     holds: (value) => isList(value) && value.every((item) => ["string", "number", "bigint"].includes(typeof item)),
   },
   ranges: {
     expected: `a list of 1 to ${LIST_LENGTH_MAX} ascending numbers`,
     example: "[100_000, 1_000_000]",
-    needs: "shardBy",
+    needs: ["shardBy", "on"],
     holds: (value) =>
       isList(value) &&
       value.every((bound, at) => Number.isFinite(bound) && (at === 0 || Number(bound) > Number(value[at - 1]))),
@@ -99,21 +100,21 @@ const RULES: { readonly [Name in keyof Required<WrittenOptions>]: Rule } = {
   order: {
     expected: '"key" or "none"',
     example: '"none"',
-    needs: "on",
+    needs: ["on"],
     holds: (value) => value === "key" || value === "none",
   },
   needs: {
     expected: "an object with cpu, memory or both",
     example: '{ cpu: 0.5, memory: "256MB" }',
-    needs: "on",
+    needs: ["on"],
     holds: (value) => typeof value === "object" && value !== null && !Array.isArray(value),
   },
-  priority: { expected: LEVEL_WORDS, example: '"high"', needs: "on", holds: isLevel },
-  expectedMs: { expected: MILLISECONDS, example: "200", needs: "on", holds: isPositive },
+  priority: { expected: LEVEL_WORDS, example: '"high"', needs: ["on"], holds: isLevel },
+  expectedMs: { expected: MILLISECONDS, example: "200", needs: ["on"], holds: isPositive },
   retries: {
     expected: `a whole number from 0 to ${RETRIES_MAX}`,
     example: "5",
-    needs: "on",
+    needs: ["on"],
     holds: (value) => Number.isInteger(value) && (value as number) >= 0 && (value as number) <= RETRIES_MAX,
   },
 };
@@ -134,9 +135,9 @@ export function optionExample(option: keyof WrittenOptions): string {
   return `${option}: ${RULES[option].example}`;
 }
 
-/** Whether an option means something to handlers only. */
-export function isHandlerOption(option: string): boolean {
-  return option === "on" || option === "cron" ||
+/** Whether a deploy has to know an option before any code runs, as it does for handlers, keys and workflows. */
+export function isReadFromSource(option: string): boolean {
+  return ["on", "cron", "shardBy", "workflow"].includes(option) ||
     (Object.hasOwn(RULES, option) && RULES[option as keyof WrittenOptions].needs !== undefined);
 }
 
@@ -163,15 +164,19 @@ export function optionProblems(options: object): OptionProblem[] {
  * its decorators'.
  */
 export function combinationProblems(options: WrittenOptions): OptionProblem[] {
-  const { cron, on = CRON_EVENT, shardBy } = options;
+  const { cron, on = CRON_EVENT, shardBy, workflow } = options;
   if (cron !== undefined && (on !== CRON_EVENT || shardBy !== undefined)) {
     const message = "a method with cron handles no events, so it has neither on nor shardBy";
     return [{ option: "cron", message, example: optionExample("cron") }];
   }
+  if (workflow && (shardBy ?? options.on ?? cron) === undefined) {
+    const message = "a workflow needs a key for its runs, so name a parameter in shardBy";
+    return [{ option: "workflow", message, example: 'shardBy: "id", workflow: true' }];
+  }
   return (Object.keys(RULES) as (keyof WrittenOptions)[]).flatMap((option) => {
-    const { needs } = RULES[option];
-    if (options[option] === undefined || needs === undefined || options[needs] !== undefined) return [];
-    if (needs === "on" && cron !== undefined) return [];
+    const needs = RULES[option].needs?.find((other) => options[other] === undefined);
+    if (options[option] === undefined || needs === undefined) return [];
+    if (needs === "on" && (cron !== undefined || (workflow && option === "retries"))) return [];
     const example = `${optionExample(needs)}, ${optionExample(option)}`;
     return [{ option, message: `${option} means nothing without the option ${needs}`, example }];
   });

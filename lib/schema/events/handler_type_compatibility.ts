@@ -94,7 +94,7 @@ export function shardingProblem(
 }
 
 /** The types that a field may have; undefined if some events lack the field altogether. */
-function fieldAt({ type, types }: EventType, path: string): ResolvedType[] | undefined {
+export function fieldAt({ type, types }: EventType, path: string): ResolvedType[] | undefined {
   let members = [...unionMembers(type, types)];
   for (const name of path.split(".")) {
     if (!fieldsOf(members).includes(name)) return undefined;
@@ -116,7 +116,8 @@ function isText(type: ResolvedType): boolean {
   return type.kind === "string" || (type.kind === "literal" && typeof type.value === "string");
 }
 
-function isKey(type: ResolvedType): boolean {
+/** Whether values of a type can be keys. */
+export function isKey(type: ResolvedType): boolean {
   if (type.kind === "literal") return typeof type.value !== "boolean";
   return ["string", "number", "integer", "bigint", "bigintLiteral"].includes(type.kind);
 }

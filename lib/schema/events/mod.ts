@@ -1,5 +1,5 @@
 /**
- * Describes the events that a service handles and publishes, as data.
+ * Describes the events that a service handles and publishes, its keyed methods and its workflows, as data.
  *
  * The agent routes an event before any instance of its handler runs, and can refuse a deploy before any of its code has
  * run. So the handler options are read from the source (`typescript/`) and stored in the package's manifest. They are
@@ -8,6 +8,8 @@
  * Turned down: running the code to ask it, which gives a deploy side effects; and options in `cell.toml`, where nothing
  * would check `shardBy` against the type.
  */
+export { callKey, type KeyPath, keyPathOf, keyProblem } from "./call_key.ts";
+export * from "./keyed_service.ts";
 export { cronProblem, nextOccurrenceMs } from "./cron.ts";
 export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";
 export * from "./service_events.ts";

@@ -103,7 +103,8 @@ function parseHandler(document: unknown, path: string): EventHandler {
   };
 }
 
-function tableOf<T>(
+/** Parses an object whose names match `pattern`. Throws INVALID_ARGUMENT. */
+export function tableOf<T>(
   document: unknown,
   path: string,
   pattern: RegExp,

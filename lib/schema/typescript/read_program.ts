@@ -20,9 +20,11 @@ import { isProgram, warnOfMainTests } from "./methods/excluded_exports.ts";
 import type { ProgramParts, SourceProgram } from "./program/create_program.ts";
 
 import { type EventPlaces, type EventsDraft, readEvents } from "./methods/read_events.ts";
+import { readKeyed, withOwnSignature } from "./methods/read_keyed.ts";
+import { sdkCalls } from "./methods/sdk_calls.ts";
 import { readMethod } from "./methods/signatures.ts";
 import { UnionChecks } from "./convert/union_checks.ts";
-import type { ServiceEvents } from "../events/mod.ts";
+import type { KeyedService, ServiceEvents } from "../events/mod.ts";
 import type { Schema } from "../types/mod.ts";
 import type { Problem } from "./problems.ts";
 import type { BunTsconfigOptions } from "./program/bun_tsconfig_options.ts";
@@ -49,6 +51,8 @@ export interface ReadResult {
   events?: ServiceEvents;
   /** Where `events` are declared. */
   eventPlaces?: EventPlaces;
+  /** The service's keyed methods and workflows; undefined if it has neither, and no keyed database. */
+  keyed?: KeyedService;
   /** Warnings, such as for declarations that nothing enforces; undefined if there are none. */
   warnings?: Problem[];
   /** The tsconfig.json options that the runtime and the bundler need; undefined if there are none. */
@@ -100,18 +104,21 @@ export function readProgram(
   const { methods: sources, defaultClass } = findMethods(context);
   const optioned = sources.map((source) => ({ source, options: methodOptions(context, source) }));
   for (const { source, options } of optioned) {
-    const read = readMethod(context, source, options.values);
+    const read = readMethod(context, withOwnSignature(context, source, options), options.values);
     if (read !== undefined) attempt.draft.methods[source.name] = read;
   }
   definitions.finish();
   if (!definitions.isTooLarge) context.unionChecks.run(definitions.types, problems);
   else if (problems.size === 0) reportExcess(context, definitions.excess!, sources[0]!.place);
-  const events = readEvents(context, optioned, attempt.draft);
+  const calls = sdkCalls(context);
+  const events = readEvents(context, optioned, attempt.draft, calls);
+  const keyed = readKeyed(context, optioned, attempt.draft, calls);
   if (sources.length === 0) warnOfMainTests(context);
   const about = {
     ...serviceDoc(context, defaultClass),
     remoteImports: remoteImports(context),
     defaultClass: defaultClass !== undefined,
+    ...keyed && { keyed },
     ...(sources.length === 0 && isProgram(context) ? { isProgram: true as const } : {}),
     origins: Object.fromEntries(sources.map((method) => [method.name, method.origin])),
   };

@@ -4,12 +4,13 @@ import { eventKey, type Handling, stagedEvent, type WrittenOptions } from "../..
 import type { ReadResult } from "../../schema/typescript/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { Exports } from "../loader/mod.ts";
-import { oncePerEvent } from "../server/mod.ts";
+import { oncePerEvent, type ServedHandler } from "../server/mod.ts";
+import { setKeyPath } from "./key_of_call.ts";
 import { methodOptionsOf } from "./method_options.ts";
 import { currentStage } from "../../host/home/mod.ts";
 
 /** The part of a service's type information that maps each method to an export, or to a member of the default class. */
-export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultClass" | "events">;
+export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultClass" | "events" | "keyed">;
 
 /**
  * Returns the handler of each method: an export of the module, or a member of the single instance of its
@@ -18,10 +19,10 @@ export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultCla
 export function handlersOf(
   path: string,
   exports: Exports,
-  { schema, origins, defaultClass, events }: HandlersSource,
-): Record<string, Handler> {
+  { schema, origins, defaultClass, events, keyed }: HandlersSource,
+): Record<string, ServedHandler> {
   const instance = defaultClass ? instantiate(path, exports["default"]) : undefined;
-  const handlers: Record<string, Handler> = {};
+  const handlers: Record<string, ServedHandler> = {};
   for (const [name, method] of Object.entries(schema.methods)) {
     const origin = origins[name];
     // Skip the internal methods that carry HTTP and TCP, which the module does not export.
@@ -36,6 +37,7 @@ export function handlersOf(
     }
     const handling = events !== undefined && Object.hasOwn(events.handles, name) ? events.handles[name] : undefined;
     const options = servedOptions(`${name} of ${path}`, methodOptionsOf(fn), handling);
+    if (keyed !== undefined && Object.hasOwn(keyed.methods, name)) setKeyPath(fn, keyed.methods[name]!);
     if (options?.idempotent) method.idempotent = true;
     if (options?.timeoutMs !== undefined) method.timeoutMs = options.timeoutMs;
     // A source's schema marks no scheduled method, and the gateway has to keep it from visitors.

@@ -7,6 +7,7 @@
  * successor starts. New calls that still reach it are refused as not started, and clients make them again on the
  * successor.
  */
+export type { Companion, CompanionContext, ServedHandler } from "./companions.ts";
 export { drainOnSignals } from "./drain_on_signals.ts";
 export { countersOf, forwardFinalCounters, takeFinalCounters } from "./final_counters.ts";
 export { listenEarly } from "./listen_for_calls.ts";

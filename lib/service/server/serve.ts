@@ -1,7 +1,7 @@
 import { ANYONE, type CellError, DRAIN_GRACE_MS } from "../../base/mod.ts";
 import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/mod.ts";
 import { type Link, type Listener, refusalLogLine } from "../../net/mod.ts";
-import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
+import { createServer, type RpcServer } from "../../rpc/mod.ts";
 import { TRACES_VARIABLE, TraceSampler } from "../../rpc/recording/mod.ts";
 import type { Canary, SiteAdvice } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -19,6 +19,7 @@ import {
 } from "../access/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { DHT_SERVICE, ServiceAnnouncer } from "../federation/mod.ts";
+import { type Companions, openCompanions, type ServedHandler } from "./companions.ts";
 import { saveFinalCounters } from "./final_counters.ts";
 import { listenForCalls } from "./listen_for_calls.ts";
 import { logLine } from "./log_line.ts";
@@ -112,7 +113,7 @@ export interface ProgramHooks {
  */
 export async function serve(
   schema: Schema,
-  handlers: Record<string, Handler>,
+  handlers: Record<string, ServedHandler>,
   claim: Claim,
   log: (line: string) => void,
   options: ServeOptions = {},
@@ -127,9 +128,11 @@ export async function serve(
   const who = { service: claim.name, instance: claim.instance };
   const traced = { ...who, release: claim.origin?.release, env: process.env, log };
   const tracer = options.isTraced ? await tracerFromEnvironment(traced) : undefined;
+  const companions = await openCompanions(handlers, claim, log);
   const server = createServer({
     schema,
     handlers,
+    ...companions && { manage: companions.manage },
     authorize: (peer) => peerRefusal(claim.name, peer) ?? authorize?.(peer),
     restrict: (peer, method, claimed) =>
       strangerRefusal(claim.name, list, claimed) ?? hiddenCallerRefusal(claim.name, peer, claimed) ??
@@ -153,7 +156,18 @@ export async function serve(
   const presence = presenceOf(schema, claim, networkAcceptor(server, list), log, options, clusters);
   const announcer = clusters &&
     new ServiceAnnouncer(chooseDirectory(DHT_SERVICE, "auto", who), claim.name, [...clusters], log);
-  const life = new ServiceLife({ claim, server, listen, listener, presence, announcer, tracer, log, options });
+  const life = new ServiceLife({
+    claim,
+    server,
+    listen,
+    listener,
+    presence,
+    announcer,
+    tracer,
+    companions,
+    log,
+    options,
+  });
   return {
     name: claim.name,
     instance: claim.instance,
@@ -208,6 +222,7 @@ interface Parts {
   readonly presence: InstanceAdvertiser | undefined;
   readonly announcer: ServiceAnnouncer | undefined;
   readonly tracer: OtlpTracer | undefined;
+  readonly companions: Companions | undefined;
   readonly log: (line: string) => void;
   readonly options: ServeOptions;
 }
@@ -273,7 +288,7 @@ class ServiceLife {
     // Under `cell dev`, end streaming calls at once, or an endless one would delay the restart after each edit. Proxied
     // HTTP requests may still finish.
     if (DEV_VARIABLE in process.env) this.parts.server.endStreams((method) => !isProxyMethod(method));
-    await drained;
+    await (this.parts.companions?.stop(drained, graceMs) ?? drained);
     saveFinalCounters(this.parts.claim, this.parts.server);
     await this.parts.tracer?.close();
     await this.parts.options.program?.stop();

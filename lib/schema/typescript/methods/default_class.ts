@@ -4,7 +4,7 @@ import type { Place } from "../place.ts";
 import type { MethodSource } from "./method_source.ts";
 import { isCallableObject, isInternal } from "./excluded_exports.ts";
 import { isHandler } from "./method_options.ts";
-import { isPublisher } from "./sdk_calls.ts";
+import { isSdkHandle } from "./sdk_calls.ts";
 
 /** Returns the public methods of the default-exported class. Reports a problem if the class cannot be instantiated. */
 export function membersOfDefaultClass(
@@ -34,7 +34,7 @@ export function membersOfDefaultClass(
     if (memberDeclaration === undefined || !isPublicMember(context, member, memberDeclaration)) return [];
     if (isInternal(context, ownNode(context, memberDeclaration)) && !isHandler(context, memberDeclaration)) return [];
     const type = checker.getTypeOfSymbol(member);
-    if (type.getCallSignatures().length === 0 || isPublisher(type) || isCallableObject(context, type)) return [];
+    if (type.getCallSignatures().length === 0 || isSdkHandle(type) || isCallableObject(context, type)) return [];
     return [{
       name: member.name,
       origin: { export: "default", member: member.name },

@@ -6,7 +6,7 @@ import { membersOfDefaultClass } from "./default_class.ts";
 import { isHandler } from "./method_options.ts";
 import { addMethod } from "./method_names.ts";
 import { isCallableObject, isInternal } from "./excluded_exports.ts";
-import { isPublisher } from "./sdk_calls.ts";
+import { isSdkHandle } from "./sdk_calls.ts";
 import type { MethodSource } from "./method_source.ts";
 
 /** The methods and the default class that a service file exports. */
@@ -65,7 +65,7 @@ export function findMethods(context: ReadContext): ServiceSource {
           : adviceFor(module),
         module === undefined ? undefined : { module },
       );
-    } else if (type.getCallSignatures().length === 0 || isPublisher(type)) continue;
+    } else if (type.getCallSignatures().length === 0 || isSdkHandle(type)) continue;
     else if (!isCallableObject(context, type)) addMethod(context, found.methods, method, symbol);
     else context.problems.warn(place, NO_METHOD);
   }

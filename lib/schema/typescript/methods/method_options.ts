@@ -4,7 +4,7 @@ import {
   type DecoratorName,
   decoratorOptions,
   DECORATORS,
-  isHandlerOption,
+  isReadFromSource,
   optionExample,
   type OptionProblem,
   optionProblems,
@@ -64,7 +64,7 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
   // The timeout of a cron method must be constant, because other nodes use it to decide when a run is over.
   // Callers read `pure` from the signed package.
   const unreadable = computed.filter((name) =>
-    isHandlerOption(name) || name === "pure" || (name === "timeoutMs" && fields.has("cron"))
+    isReadFromSource(name) || name === "pure" || (name === "timeoutMs" && fields.has("cron"))
   );
   for (const name of unreadable) {
     const example = optionExample(name as keyof WrittenOptions);
@@ -85,8 +85,8 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
  * options object before it is used.
  */
 function problemsOf(values: WrittenOptions): OptionProblem[] {
-  const handles = Object.keys(values).some(isHandlerOption);
-  const problems = optionProblems(values).filter(({ option }) => handles || !PLAIN_OPTIONS.includes(option));
+  const isPlain = !Object.keys(values).some(isReadFromSource);
+  const problems = optionProblems(values).filter(({ option }) => !isPlain || !PLAIN_OPTIONS.includes(option));
   return problems.length > 0 ? problems : combinationProblems(values);
 }
 
@@ -123,11 +123,11 @@ function fieldsOf(context: ReadContext, call: ts.CallExpression): Map<string, Co
   return new Map(Object.entries(options).map(([option, value]) => [option, { value, node: call }]));
 }
 
-/** Whether a function handles an event or runs on a schedule. It reports nothing about the options. */
+/** Whether a function handles an event, runs on a schedule or is a workflow. It reports nothing about the options. */
 export function isHandler(context: ReadContext, declaration: ts.Node | undefined): boolean {
   return optionCalls(context, declaration).some((call) => {
     const fields = fieldsOf(context, call);
-    return typeof fields === "string" || fields.has("on") || fields.has("cron");
+    return typeof fields === "string" || ["on", "cron", "workflow"].some((option) => fields.has(option));
   });
 }
 

@@ -22,7 +22,6 @@ import type { MethodSource } from "./method_source.ts";
 import type { Draft } from "../constraint_recovery/name_constrained_versions.ts";
 import { type ReadOptionsOfMethod, reportOption } from "./method_options.ts";
 import { locate, type Problem } from "../problems.ts";
-import { sdkCalls } from "./sdk_calls.ts";
 import { UnionChecks } from "../convert/union_checks.ts";
 
 /** A place in a source file. */
@@ -59,7 +58,12 @@ export interface OptionedMethod {
 const HANDLER_EXAMPLE = 'Example: method({ on: "order-placed" }, async (e: { id: string; total: number }) => { ... })';
 
 /** Reads the handlers among the methods of `draft`, and every `event<T>("name")` of the user's files. */
-export function readEvents(context: ReadContext, methods: readonly OptionedMethod[], draft: Draft): EventsDraft {
+export function readEvents(
+  context: ReadContext,
+  methods: readonly OptionedMethod[],
+  draft: Draft,
+  calls: ReadonlyMap<ts.CallExpression, string>,
+): EventsDraft {
   const found: EventsDraft = {
     handles: {},
     publishes: { methods: {}, types: {} },
@@ -85,7 +89,6 @@ export function readEvents(context: ReadContext, methods: readonly OptionedMetho
       ...(values.needs && { needs: placeOfOption("needs") }),
     };
   }
-  const calls = sdkCalls(context);
   warnOfLooseHandlers(context, calls, new Set(methods.flatMap(({ options }) => options.calls)));
   readPublishers(context, [...calls.keys()].filter((call) => calls.get(call) === "event"), found);
   return found;

@@ -14,13 +14,10 @@ export function sdkNameOf(context: ReadContext, expression: ts.Expression): stri
   return symbol !== undefined && isFromSdk(symbol) ? symbol.name : undefined;
 }
 
-/**
- * Whether a type is that of the publisher function which `event(...)` returns. An exported publisher is not a method of
- * the service.
- */
-export function isPublisher(type: ts.Type): boolean {
+/** Whether a type is that of a function which `event(...)` or `keyedDatabase(...)` returns. Such an export is no method. */
+export function isSdkHandle(type: ts.Type): boolean {
   const symbol = type.getSymbol();
-  return symbol?.name === "Publisher" && isFromSdk(symbol);
+  return (symbol?.name === "Publisher" || symbol?.name === "KeyedDatabase") && isFromSdk(symbol);
 }
 
 /** The calls of functions of "cell" in the user's files, with the name of each function. */
@@ -30,7 +27,7 @@ export function sdkCalls(context: ReadContext): Map<ts.CallExpression, string> {
   const files = [...source.ownFiles].filter((file) => !file.isDeclarationFile);
   if (!files.some(({ text }) => /["']cell["']/.test(text))) return calls;
   // Filter by name first: resolving every call would take as long as type-checking the program.
-  const names = new Set(["event", "method", "EventHandler"]);
+  const names = new Set(["event", "method", "EventHandler", "keyedDatabase", "step", "sleep", "wait"]);
   const candidates: ts.CallExpression[] = [];
   const visit = (node: ts.Node): void => {
     if (compiler.isCallExpression(node)) candidates.push(node);

@@ -1,6 +1,6 @@
 import type ts from "typescript";
-import type { WrittenOptions } from "../../events/mod.ts";
-import { MACRO_SIGNATURE, type Method } from "../../types/mod.ts";
+import { RUN_STATES, type WrittenOptions } from "../../events/mod.ts";
+import { MACRO_SIGNATURE, type Method, type Type } from "../../types/mod.ts";
 import { refuseConstraints } from "../constraints/apply_constraints.ts";
 import { ownNode, type ReadContext } from "../read_context.ts";
 import { inside, type Place } from "../place.ts";
@@ -14,11 +14,14 @@ import { argument, type Written } from "../convert/source_type_nodes.ts";
 /** The property by which the type `Macro` of "cell" differs from other functions. */
 const MACRO_MARK = "__cellMacro";
 
+/** The result of calling a workflow. */
+const RUN_STATE: Type = { kind: "union", members: RUN_STATES.toSorted().map((value) => ({ kind: "literal", value })) };
+
 /** Reads the signature of one method. Reports a problem for everything in it that cannot be sent in a call. */
 export function readMethod(
   context: ReadContext,
   method: MethodSource,
-  { idempotent, pure, timeoutMs, on }: WrittenOptions,
+  { idempotent, pure, timeoutMs, on, workflow, shardBy }: WrittenOptions,
 ): Omit<Method, "gene"> | undefined {
   const signature = onlySignature(context, method);
   if (signature === undefined) return undefined;
@@ -30,10 +33,11 @@ export function readMethod(
     ...(method.type.getProperty(MACRO_MARK) === undefined
       ? {
         params: readParameters(context, signature, doc, method.place),
-        ...readResult(context, signature, method.place),
+        ...workflow ? { result: RUN_STATE } : readResult(context, signature, method.place),
       }
       : structuredClone(MACRO_SIGNATURE)),
-    ...(idempotent === true && { idempotent }),
+    // The same key starts nothing again, so a caller may repeat the start of a run.
+    ...((idempotent === true || (workflow && shardBy !== undefined)) && { idempotent: true }),
     ...(pure === true && { idempotent: true, pure }),
     ...(Number.isFinite(timeoutMs) && timeoutMs! > 0 && { timeoutMs: timeoutMs! }),
     ...(on !== undefined && { on }),
