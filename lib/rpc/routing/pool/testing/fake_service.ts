@@ -191,6 +191,7 @@ export class FakeClient implements RpcClient {
   stats = unused;
   timing = unused;
   spans = unused;
+  manage = unused;
   call = unused;
   callSync = unused;
   stream = unused;
