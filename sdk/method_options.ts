@@ -5,5 +5,5 @@ import { keyedMethod, setMethodOptions } from "../lib/service/mod.ts";
 // deno-lint-ignore ban-types -- a function type with parameters would give its `any` to those that have no annotation
 export function method<F extends Function>(options: MethodOptions, fn: F): F {
   setMethodOptions(fn, options);
-  return options.shardBy !== undefined && options.on === undefined ? keyedMethod(fn, options) as unknown as F : fn;
+  return options.shardBy !== undefined ? keyedMethod(fn, options) as unknown as F : fn;
 }

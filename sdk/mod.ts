@@ -15,6 +15,7 @@ export { EventHandler, ResourceRequirements, ShardBy } from "./decorators.ts";
 export { detached } from "../lib/rpc/mod.ts";
 export { durable } from "./durable.ts";
 export { event } from "./event.ts";
+export { keyedDatabase } from "./keyed_database.ts";
 export { macro } from "./macro.ts";
 export { method } from "./method_options.ts";
 export { CellError } from "../lib/base/mod.ts";

@@ -57,6 +57,7 @@ test("the code exports nothing that the declaration keeps to itself", () => {
     "detached",
     "durable",
     "event",
+    "keyedDatabase",
     "macro",
     "method",
   ]);

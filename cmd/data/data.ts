@@ -8,6 +8,7 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
+import { deleteCommand, showKeys } from "./keys.ts";
 import { pullCommand } from "./pull.ts";
 import { pushCommand } from "./push.ts";
 import { restoreCommand } from "./restore.ts";
@@ -26,16 +27,18 @@ const COPY_COLUMNS = leftColumns(["NODE", "COPY", "LAG", "NOTE"]);
 export function command(): AnyCommand {
   return createCommand("data", {
     description: "Show the files of a service, their copies and their backup.",
-    examples: [["cell data orders", "its files, its owner and each copy"]],
+    examples: [["cell data orders", "its files, its owner and each copy"], ["cell data rooms --keys", "the keys that have a database"]],
     notes: "See `cell help guide data`.",
   }).helpCommand(false)
     .argument("<service>", "a deployed service", parseDeployedName)
+    .option("--keys", "list the keys of keyedDatabase instead")
     .option("--json", "print { service, owner, files, copies, warnings, ... }")
     .addCommand(pullCommand())
     .addCommand(pushCommand())
     .addCommand(restoreCommand())
+    .addCommand(deleteCommand())
     .addCommand(takeoverCommand())
-    .action((service, { json }) => showData(service, json === true));
+    .action((service, { keys, json }) => (keys ? showKeys : showData)(service, json === true));
 }
 
 async function showData(service: string, isJson: boolean): Promise<void> {

@@ -19,6 +19,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { askBackupState, ignoreUnreadable, stateWarnings } from "./backup_state.ts";
+import { parseKey } from "./keys.ts";
 import { stateText } from "./restore_report.ts";
 import { parsePastTime, TIME_FORMS } from "../options/time.ts";
 import { BACKUP_KEY_SECRET } from "../../lib/package/mod.ts";
@@ -43,14 +44,17 @@ export function pullCommand(): AnyCommand {
     .argument("<service>", "a service, or its backup's place", parseSource)
     .argument("<folder>", "a new or empty folder")
     .option("--at <time>", TIME_FORMS)
+    .option("--key <key>", "only the database of this key, from a service", parseKey)
     .option("--json", "print { service, folder, time, fileCount, bytes }")
     .action(async (source, given, options, command) => {
       const folder = resolve(given);
       const at = options.at === undefined ? undefined : parsePastTime(options.at);
+      const { key } = options;
+      if (key !== undefined && isBackupPlace(source)) throw new UsageError("--key needs a service, not a backup's place");
       const [pull, origin] = isBackupPlace(source)
         ? [pullFromPlace, { service: null, place: source }]
-        : [pullFromOwner, { service: source }];
-      const { state, warnings } = await pull(source, folder, at).catch((error: unknown) => {
+        : [pullFromOwner, { service: source, ...key !== undefined && { key } }];
+      const { state, warnings } = await pull(source, folder, at, key).catch((error: unknown) => {
         throw toCellError(error, "FAILED_PRECONDITION");
       });
       if ("json" in command.optsWithGlobals()) {
@@ -68,12 +72,12 @@ function parseSource(word: string): string {
   throw new UsageError(`expected a service, s3://BUCKET/PREFIX or the existing folder of a backup, found "${word}"`);
 }
 
-async function pullFromOwner(service: string, folder: string, at: Date | undefined): Promise<Pulled> {
+async function pullFromOwner(service: string, folder: string, at: Date | undefined, key?: string): Promise<Pulled> {
   await using agent = await connectToOwner(service).catch((error: unknown) => {
     throw withFolderAdvice(toCellError(error, "FAILED_PRECONDITION"), withoutStage(service));
   });
   const described = at && await askBackupState(agent, service, at);
-  const state = await fill(folder, () => agent.pullDataAs(service, CHANGE_FORMAT, at));
+  const state = await fill(folder, () => key === undefined ? agent.pullDataAs(service, CHANGE_FORMAT, at) : agent.pullKey(service, JSON.stringify(key), at));
   const { backup, unprotected = [] } = (await agent.dataStatus(service)).owned ?? {};
   if (described !== undefined) {
     const problems = backup?.problem && !backup.lacking?.isOnlyProblem ? [`its backup ${backup.problem}`] : [];

@@ -7,6 +7,7 @@ import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { askBackupState, distanceText, isDeepInGap, stateWarnings } from "./backup_state.ts";
+import { parseKey, restoreKey } from "./keys.ts";
 import { reportReplacement } from "./restore_report.ts";
 import { localTime, parsePastTime, TIME_FORMS } from "../options/time.ts";
 
@@ -20,10 +21,12 @@ export function restoreCommand(): AnyCommand {
     examples: [
       ["cell data restore orders --at 10:42", "as it was then, in local time"],
       ["cell data restore orders", "the newest state, for a new cluster"],
+      ["cell data restore rooms --key lobby --at 5m", "one key, without a restart"],
     ],
   })
     .argument("<service>", "a deployed service", parseDeployedName)
     .option("--at <time>", TIME_FORMS)
+    .option("--key <key>", "only the database of this key", parseKey)
     .option("--yes", "do not ask, even if the backup lacks files, is behind or is another service's")
     .option("--json", "print { service, node, time, replaced, isAdopted, ... }")
     .action(async (service, options, command) => {
@@ -42,6 +45,8 @@ export function restoreCommand(): AnyCommand {
         );
       }
       state ??= await announceState(agent, service, at);
+      const isJson = "json" in command.optsWithGlobals();
+      if (options.key !== undefined) return await restoreKey(agent, service, options.key, at, isJson);
       if (state.lacking?.count) {
         await confirm(
           `After the restore, these files will be missing or outdated, and ${service} may be unable to start.\n` +
@@ -53,7 +58,7 @@ export function restoreCommand(): AnyCommand {
         await confirm("The restored state lacks any writes from the beginning of that gap on.", options.yes);
       }
       say(`${service}: restoring the last state${at === undefined ? " of its backup" : ` up to ${localTime(at)}`}`);
-      await reportReplacement(agent, service, agent.restoreData(service, at), "json" in command.optsWithGlobals());
+      await reportReplacement(agent, service, agent.restoreData(service, at), isJson);
       const problem = (await agent.dataStatus(service)).owned?.backup?.problem;
       if (problem) warn([`its backup ${problem}`]);
     });

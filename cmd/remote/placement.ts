@@ -57,7 +57,7 @@ export function isBackupPlace(operand: string): boolean {
 /** Returns where `cell data` runs. A pull from a backup's place needs no server, which may be lost. */
 export function placeOfData(args: readonly string[]): Place {
   const [action, source = ""] = args.filter((word, index) =>
-    !word.startsWith("-") && !["--at", "--stage"].includes(args[index - 1] ?? "")
+    !word.startsWith("-") && !["--at", "--key", "--stage"].includes(args[index - 1] ?? "")
   );
   return action === "pull" && isBackupPlace(source) ? "local" : "client";
 }

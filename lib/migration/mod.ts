@@ -49,6 +49,7 @@
  * - The cluster's backup: its place with the deputy's states and the earlier keys, `backup.json`, `backup-deputy.json`,
  *   `restore.json`, `backup-progress.json`. The snapshot of a node's events, in the place and in `events/restored/`, is
  *   an `events.db` with that file's number.
+ * - The databases of keys: the version of their names is their suffix (`keyed/files`).
  * - The node: history, metric totals, the DHT's files, the image store, link records, bundles, lendings, dropped hosts.
  * - Projects and the registry: schemas, the macro lock, records, sources and vouches.
  */

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { CallContext } from "cell";
 import type { ContextOptions } from "cell/test";
 import { CellError } from "../../lib/base/mod.ts";
-import { continueTrace } from "../../lib/rpc/mod.ts";
+import { continueTrace, withScope } from "../../lib/rpc/mod.ts";
 import { newEventId } from "../../lib/service/mod.ts";
 
 /** The value of `service` and `method` unless a test sets them. */
@@ -31,11 +31,12 @@ export function withContext<T>(options: ContextOptions, action: () => T): T {
   return given.run(contextOf(options), action);
 }
 
-/** Runs `action` in the same context, without its deadline and its signal. */
+/** Runs `action` in the same context, without its deadline, its signal and its key. */
 export function detached<T>(action: () => T): T {
   const found = given.getStore();
-  if (found === undefined) return action();
-  return given.run({ ...found, deadline: undefined, remainingMs: () => Infinity, signal: AbortSignal.any([]) }, action);
+  const unkeyed = (): T => withScope(undefined, action);
+  if (found === undefined) return unkeyed();
+  return given.run({ ...found, deadline: undefined, remainingMs: () => Infinity, signal: AbortSignal.any([]) }, unkeyed);
 }
 
 function contextOf(

@@ -13,6 +13,7 @@ export { CellError } from "../../lib/base/mod.ts";
 export { EventHandler, ResourceRequirements, ShardBy } from "../decorators.ts";
 export { durable } from "../durable.ts";
 export { event, mockEvent } from "./portable_event.ts";
+export { keyedDatabase } from "./portable_keyed_database.ts";
 export { macro } from "../macro.ts";
 export { method } from "../method_options.ts";
 export { mock } from "./mock.ts";

@@ -1,21 +1,17 @@
-import { join } from "node:path";
 import { SECOND } from "../../../lib/base/mod.ts";
 import {
-  cachedPeerFolder,
   type Case,
-  type CaseContext,
   compare,
-  freePort,
   interleave,
   type LoadClient,
   type Measurement,
   median,
-  runTool,
   takeTurns,
 } from "../../harness/mod.ts";
 import { connectEtcd } from "../../load/store/connections.ts";
-import { EtcdGroup, until } from "../consensus/mod.ts";
+import { EtcdGroup } from "../consensus/mod.ts";
 import { DataCluster, FULL, NORMAL, rowsSource, startCaller } from "./data_cluster.ts";
+import { startWorkerd } from "./workerd.ts";
 
 const ROUNDS = { warmUps: 2, rounds: 7 };
 const WRITES = 200;
@@ -38,7 +34,7 @@ export const calls: Case = {
       defaults: await start("defaults", rowsSource("")),
     };
     const alone = await start("alone", rowsSource(FULL), false);
-    const port = await startWorkerd(context);
+    const port = await startWorkerd(context, 1);
     // workerd closes idle connections, so each round has a new client.
     const workerd = (): Promise<LoadClient> => startCaller(cluster.homes[0]!, port, "http_client.ts");
     const reading = rowsSource(NORMAL, false);
@@ -99,20 +95,4 @@ async function latencies({ normal, defaults }: Writers, group: EtcdGroup): Promi
   return (["NORMAL", "defaults"] as const).map((mode) =>
     compare({ ours: got[mode], reference: got.etcd }, { ...about, metric: `p50 of a write, 1 caller, ${mode}` })
   );
-}
-
-/** Resolves to its port. */
-async function startWorkerd(context: CaseContext): Promise<string> {
-  const folder = cachedPeerFolder(context, "workerd");
-  await runTool(["npm", "install", "--no-audit", "--no-fund", "--ignore-scripts"], folder);
-  const program = (await runTool(["node", "-p", 'require("workerd").default'], folder)).trim();
-  const port = String(freePort());
-  const places = [
-    `--socket-addr=http=127.0.0.1:${port}`,
-    `--directory-path=disk=${context.resources.temporaryDirectory()}`,
-  ];
-  context.resources.start([program, "serve", join(folder, "config.capnp"), ...places]);
-  const request = { method: "POST", body: '{"name":"World"}' };
-  await until("workerd", () => fetch(`http://127.0.0.1:${port}`, request).catch(() => undefined));
-  return port;
 }

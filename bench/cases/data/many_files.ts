@@ -56,19 +56,29 @@ async function measureOutages(
 ): Promise<{ moveMs: number; failoverMs: number; killed: ClusterHome }> {
   const first = await cluster.untilInSync("rows");
   const [second, third] = cluster.homes.filter((home) => home !== first) as [ClusterHome, ClusterHome];
-  await until("three members of the store", async () => {
-    return (await third.cell("consensus", "members").catch(String)).match(/\b(leader|voter)\b/g)?.[2];
-  });
+  await untilThreeMembers(third);
   const moveMs = await longestCallMs(await startCaller(third, "rows"), async () => {
     await third.cell("move", "rows", cluster.names.get(first)!, cluster.names.get(second)!);
     await until("the move", async () => await cluster.ownerInSync("rows") === second || undefined);
   });
+  return { moveMs, failoverMs: await failoverMs(second, third), killed: second };
+}
+
+/** Kills the owner of the service "rows", and returns the time until another node gets an answer. */
+export async function failoverMs(owner: ClusterHome, caller: ClusterHome): Promise<number> {
+  await untilThreeMembers(caller);
   // Each failover waits for a whole lease, so that they can be compared.
-  await untilRenewed(second);
+  await untilRenewed(owner);
   const killedMs = performance.now();
-  await killHomeProcesses(second.home);
-  await until("an answer", () => third.cell("call", "rows", "greet", "name=x").catch(() => undefined));
-  return { moveMs, failoverMs: performance.now() - killedMs, killed: second };
+  await killHomeProcesses(owner.home);
+  await until("an answer", () => caller.cell("call", "rows", "greet", "name=x").catch(() => undefined));
+  return performance.now() - killedMs;
+}
+
+async function untilThreeMembers(home: ClusterHome): Promise<void> {
+  await until("three members of the store", async () => {
+    return (await home.cell("consensus", "members").catch(String)).match(/\b(leader|voter)\b/g)?.[2];
+  });
 }
 
 /** Waits for a new deadline in the service's `PermitFile`. */

@@ -1,8 +1,10 @@
-import { mkdirSync } from "node:fs";
+import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../../lib/base/mod.ts";
-import { type FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../../../lib/data/changes/mod.ts";
+import { blockBytesOf, type FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../../../lib/data/changes/mod.ts";
 import { FolderCopy } from "../../../lib/data/copy/mod.ts";
+import { KEYS_FOLDER } from "../../../lib/host/home/mod.ts";
+import { fileNameOf } from "../../../lib/keyed/files/mod.ts";
 
 const FILES_PER_FOLDER = 1000;
 const CONTENTS = Buffer.alloc(500, "x");
@@ -14,6 +16,33 @@ const MODIFIED_S = 1_700_000_000;
  */
 export async function plantFiles(home: string, service: string, count: number): Promise<void> {
   const folder = join(home, "data", service);
+  const folders = count / FILES_PER_FOLDER;
+  await expectFiles(home, service, (table) => withFiles(table, folders));
+  await writeFiles(folder, folders);
+}
+
+/** Like `plantFiles`, with copies of one database for the keys "planted-0" and up. */
+export async function plantKeys(home: string, service: string, count: number, bytes: Uint8Array): Promise<void> {
+  const paths = Array.from({ length: count }, (_, at) => `${KEYS_FOLDER}/${fileNameOf(`planted-${at}`)}`);
+  const file = { size: bytes.length, mode: 0o644, blockBytes: blockBytesOf(bytes), modifiedMs: MODIFIED_S * SECOND };
+  await expectFiles(home, service, (table) => {
+    for (const path of paths) {
+      table.apply({ kind: "file", path, ...file });
+      table.apply({ kind: "write", path, offset: 0, bytes });
+    }
+    return table;
+  });
+  const folder = join(home, "data", service);
+  for (const path of paths) {
+    writeFileSync(join(folder, path), bytes);
+    utimesSync(join(folder, path), MODIFIED_S, MODIFIED_S);
+  }
+  await Bun.$`sync -f .`.cwd(folder);
+}
+
+/** Gives a follower the checksum that its folder will have with the files that `add` puts into its table. */
+async function expectFiles(home: string, service: string, add: (table: FileTable) => FileTable): Promise<void> {
+  const folder = join(home, "data", service);
   const copy = new FolderCopy({
     folder,
     metaFolder: join(home, "copies", service),
@@ -23,13 +52,15 @@ export async function plantFiles(home: string, service: string, count: number): 
     log: console.error,
   });
   const position = await copy.position();
-  const folders = count / FILES_PER_FOLDER;
   if (position !== undefined) {
-    const { checksum } = withFiles(await scanFolder(folder), folders);
+    const { checksum } = add(await scanFolder(folder));
     // Another salt empties the journal.
     const state = { ...copy.state!, position: { ...position, checksum }, journalSalt: 0 };
     await copy.save(state);
   }
+}
+
+async function writeFiles(folder: string, folders: number): Promise<void> {
   const script = `import { mkdirSync, utimesSync, writeFileSync } from "node:fs";
 for (let folder = 0; folder < ${folders}; folder++) {
   mkdirSync(String(folder));

@@ -7,7 +7,7 @@ const config :Workerd.Config = (
       compatibilityDate = "2025-01-01",
       durableObjectNamespaces = [(className = "Rows", uniqueKey = "rows", enableSql = true)],
       durableObjectStorage = (localDisk = "disk"),
-      bindings = [(name = "ROWS", durableObjectNamespace = "Rows")],
+      bindings = [(name = "ROWS", durableObjectNamespace = "Rows"), (name = "OBJECTS", fromEnvironment = "OBJECTS")],
     )),
     (name = "disk", disk = (writable = true)),
   ],

@@ -14,8 +14,8 @@ export class Rows extends DurableObject {
 }
 
 export default {
-  async fetch(request, { ROWS }) {
+  async fetch(request, { ROWS, OBJECTS }) {
     const { name } = await request.json();
-    return Response.json(await ROWS.getByName("one").greet(name));
+    return Response.json(await ROWS.getByName(String(Math.floor(Math.random() * OBJECTS))).greet(name));
   },
 };

@@ -40,6 +40,7 @@ import { imageVolumesOf } from "./image_volumes.ts";
 import { RaftRecords } from "./raft_records.ts";
 import { StoppedData } from "./stopped_data.ts";
 import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
+import { KeyTransfers } from "./key_transfers.ts";
 import { Transfers } from "./transfers.ts";
 import { UncopiedFolders } from "./uncopied_folders.ts";
 
@@ -55,6 +56,7 @@ const CLOCK: ReplicaPorts["clock"] = {
 export class DataNode implements DataApi {
   readonly peers: CopyPeers;
   readonly transfers: Transfers;
+  readonly keys: KeyTransfers;
   readonly uncopied: UncopiedFolders;
   readonly events: EventsBackup;
   readonly #stopped: StoppedData;
@@ -64,6 +66,7 @@ export class DataNode implements DataApi {
 
   constructor(private readonly options: DataOptions, private readonly ownership: Ownership) {
     this.transfers = new Transfers(options);
+    this.keys = new KeyTransfers(options, this.transfers);
     this.uncopied = new UncopiedFolders(options, this.transfers, (service) => this.#isCopy(service));
     this.events = new EventsBackup(options);
     this.#stopped = new StoppedData(options, ownership);

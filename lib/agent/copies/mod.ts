@@ -6,6 +6,8 @@
  * `Transfers` backs up, pulls and replaces the data that this node owns. `UncopiedFolders` gives it the folders of
  * services without `[cell.data]`, and `StoppedData` those of stopped services. `EventsBackup` keeps this node's events
  * in the cluster's backup.
+ *
+ * `KeyTransfers` lists, pulls, restores and deletes the database of a single key.
  */
 export { DataLeases } from "./data_leases.ts";
 export { SyncService } from "./sync_service.ts";

@@ -42,6 +42,8 @@ import { migrationStart } from "./migration_start.ts";
 import type { OwnedData } from "./owned_data.ts";
 
 const STAGED = "staged";
+/** The folder, beside a copy's state, in which single keys are staged. */
+export const STAGED_KEYS = "staged-keys";
 /** How long a deploy waits for the backup to store the present files, and for a probe of its place. */
 const STORE_MS_MAX = 3 * SECOND;
 const PROBE_MS_MAX = 7 * SECOND;
@@ -70,7 +72,7 @@ export class Transfers implements DataTransferApi {
     const secrets = this.options.generatedSecrets(service);
     const backup = new OwnedBackup(owned, this.#variablesOf(service), secrets, this.options.log);
     // Remove staged files that a crash may have left.
-    if (!this.#replacing.has(service)) removeTreeSync(join(metaFolder, STAGED));
+    if (!this.#replacing.has(service)) for (const name of [STAGED, STAGED_KEYS]) removeTreeSync(join(metaFolder, name));
     this.#entries.set(service, { ...owned, backup });
     return async () => {
       this.#entries.delete(service);
@@ -153,7 +155,7 @@ export class Transfers implements DataTransferApi {
   }
 
   async *backupState(service: string, at?: Date): AsyncGenerator<BackupState, void, void> {
-    yield await describeState(await this.#required(service).backup.flushed(), at?.getTime());
+    yield await describeState(await this.required(service).backup.flushed(), at?.getTime());
   }
 
   changeFormat(): Promise<number> {
@@ -161,7 +163,7 @@ export class Transfers implements DataTransferApi {
   }
 
   async *pullDataAs(service: string, _format: number, at?: Date): AsyncGenerator<DataFrame, void, void> {
-    const entry = this.#required(service);
+    const entry = this.required(service);
     if (at !== undefined) return yield* readBackup(await entry.backup.flushed(), at.getTime());
     using reader = entry.capture.reader(new FileTable());
     for await (const frame of readFrames(reader)) {
@@ -179,7 +181,7 @@ export class Transfers implements DataTransferApi {
   }
 
   async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {
-    const entry = this.#required(service);
+    const entry = this.required(service);
     const signal = currentCall()?.signal;
     const repository = await entry.backup.flushed();
     await entry.backup.assertSameSecrets(repository);
@@ -209,7 +211,18 @@ export class Transfers implements DataTransferApi {
   }
 
   schemaChanges(service: string, release: number): Promise<SchemaChanges | null> {
-    return Promise.resolve(schemaChangesSince(this.#required(service), release));
+    return Promise.resolve(schemaChangesSince(this.required(service), release));
+  }
+
+  /** Runs `work` on a service's folder while no worker runs, and resolves when the copies have the result. */
+  async whileStopped(service: string, work: () => void): Promise<void> {
+    if (this.#replacing.has(service)) throw new CellError("ABORTED", "another command is replacing its data");
+    this.#replacing.add(service);
+    try {
+      await this.required(service).replaceFiles(() => Promise.try(work));
+    } finally {
+      this.#replacing.delete(service);
+    }
   }
 
   /** Replaces a service's files with `frames`. `signal` can cancel it only before the folder is modified. */
@@ -219,7 +232,7 @@ export class Transfers implements DataTransferApi {
     signal: AbortSignal | undefined,
     check?: (staged: string) => void,
   ): Promise<ReplacedData> {
-    const staged = join(this.#required(service).metaFolder, STAGED);
+    const staged = join(this.required(service).metaFolder, STAGED);
     if (this.#replacing.has(service)) throw new CellError("ABORTED", "another command is replacing its data");
     this.#replacing.add(service);
     const node = this.options.cluster.name;
@@ -231,7 +244,7 @@ export class Transfers implements DataTransferApi {
       const state = await replayFrames(frames, staged, signal);
       signal?.throwIfAborted();
       check?.(staged);
-      const entry = this.#required(service);
+      const entry = this.required(service);
       await entry.replaceFiles(async () => {
         outcome = `cell data ${service} shows which files it has now`;
         replaced = await replaceFolder(entry, staged, entry.settings().exclude);
@@ -251,7 +264,8 @@ export class Transfers implements DataTransferApi {
     }
   }
 
-  #required(service: string): Entry {
+  /** The data of a service. Throws FAILED_PRECONDITION unless this node owns it. */
+  required(service: string): Entry {
     const entry = this.#entries.get(service);
     if (entry === undefined) throw notOwner(service);
     return entry;

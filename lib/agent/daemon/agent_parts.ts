@@ -223,6 +223,7 @@ export class AgentParts {
       lazyPart("LendApi", () => this.lend.lender()),
       lazyPart("BundleApi", () => bundles ??= this.#loadBundles()),
       lazyPart("DataTransferApi", async () => (await leases.load()).transfers),
+      lazyPart("KeysApi", async () => (await leases.load()).keys),
       lazyPart("DataApi", () => leases.load()),
       lazyPart("UpgradeApi", () => upgrades ??= this.#loadUpgrades(node)),
       events,

@@ -63,6 +63,8 @@ const DESCRIBERS: Describers = {
 /** The same for the methods that answer with a stream of one item. */
 const STREAM_DESCRIBERS: Describers = {
   restoreData: ({ time }, service) => changed(service, `its data was restored to ${time.toISOString()}`),
+  restoreKey: ({ time }, service) => changed(service, `one of its keys was restored to ${time.toISOString()}`),
+  deleteKey: (_, service) => changed(service, "one of its keys was deleted"),
   pushData: (_, service) => changed(service, "its data was replaced by pushed files"),
 };
 

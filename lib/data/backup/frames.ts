@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, CellError, MalformedError, MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
-import { countGarbage, decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
+import { type Change, countGarbage, decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
 
 /** Marks the end of a batch, with the folder's checksum. The state contains no write made after `timeMs`. */
 export interface Mark {
@@ -55,11 +55,15 @@ export interface Replayed {
   readonly bytes: number;
 }
 
-/** Checks frames against their marks, and writes them durably to an empty folder if one is given. Throws DATA_LOSS. */
+/**
+ * Checks frames against their marks, and writes them durably to an empty folder if one is given. `isWritten` can leave
+ * changes out of that folder. Throws DATA_LOSS.
+ */
 export async function replayFrames(
   frames: AsyncIterable<Frame>,
   folder?: string,
   signal?: AbortSignal,
+  isWritten: (change: Change) => boolean = () => true,
 ): Promise<Replayed> {
   using writer = folder === undefined ? undefined : new FolderWriter(folder);
   const table = new FileTable();
@@ -68,7 +72,7 @@ export async function replayFrames(
     signal?.throwIfAborted();
     for (const change of decodeChanges(changes)) {
       table.apply(change);
-      await writer?.apply(change);
+      if (isWritten(change)) await writer?.apply(change);
     }
     countGarbage(changes);
     last = mark;

@@ -59,7 +59,7 @@ export async function replaceFolder(
   const { folder, metaFolder } = folders;
   const incoming = joinPath(folder, INCOMING);
   const draft = joinPath(metaFolder, OUTGOING);
-  const keptName = `replaced-${new Date().toISOString().replace(/[-:]/g, "")}`;
+  const keptName = keptFolderName();
   const filter = new PathFilter(exclude);
   const isInTheWay = (path: string): boolean =>
     path !== "." && (statusOf(joinPath(staged, path))?.isDirectory() === false || isInTheWay(folderOf(path)));
@@ -86,6 +86,11 @@ export async function replaceFolder(
   let count = 0;
   for (const _ of followPlan(folders)) if (++count % 100 === 0) await new Promise(setImmediate);
   return old.length > 0 ? joinPath(metaFolder, keptName) : null;
+}
+
+/** Returns a new name for the folder that keeps replaced files. */
+export function keptFolderName(): string {
+  return `replaced-${new Date().toISOString().replace(/[-:]/g, "")}`;
 }
 
 /** Throws if one of the paths is a mount point, which cannot be deleted. */

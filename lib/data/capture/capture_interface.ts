@@ -21,6 +21,8 @@ export interface ReaderOptions {
    * Otherwise the batch has a mixture of that file's states, and names it as lacking. @default false
    */
   readonly refusesMixtures?: boolean;
+  /** The one file that the reader copies, into an empty table. @default all paths */
+  readonly only?: string;
 }
 
 /** A file whose changes cannot be copied while the program runs. */

@@ -1,7 +1,7 @@
 import { CellError, MS, nameList, SECOND, tolerating } from "../../base/mod.ts";
 import { awaitRunningRename } from "../../host/sys/file_events/mod.ts";
 import { type Change, type FileTable, isWithin, parentOf } from "../changes/mod.ts";
-import { EVENT_JOURNAL } from "../watch/mod.ts";
+import { EVENT_JOURNAL, isKeyPath } from "../watch/mod.ts";
 import type { ChangeReader, ReaderOptions, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
@@ -117,6 +117,7 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   onChange(path: string): void {
+    if (this.#isLeftOut(path)) return;
     // Forget a path that is neither in the folder nor in the copy, so that the names of temporary files do not pile up
     // for a stalled reader.
     if (this.tracked.files.has(path) || this.table.entries.has(path) || this.#round.has(path)) this.#changed.add(path);
@@ -209,6 +210,10 @@ export class FolderReader implements ChangeReader, PathListener {
       if (pass > PAUSE_WAIT_MAX.passes && passedMs > PAUSE_WAIT_MAX.ms) return this.#giveUpOn(busy);
       yield;
     }
+  }
+
+  #isLeftOut(path: string): boolean {
+    return this.options.only !== undefined && path !== this.options.only;
   }
 
   #isOverwritten(path: string): boolean {
@@ -387,6 +392,7 @@ export class FolderReader implements ChangeReader, PathListener {
     let count = 0;
     for (const file of files.values()) {
       const { path, initial } = file;
+      if (this.#isLeftOut(path)) continue;
       if (initial === undefined || !hasEntry(table, initial.entry)) this.#suspect(file);
       else if (initial.entry.kind === "file") this.#tree.noteEqual(path, initial.identity);
       if (++count % STEP_PATHS === 0) yield;
@@ -409,7 +415,7 @@ export class FolderReader implements ChangeReader, PathListener {
   #noteSkew(): void {
     const { tracked } = this;
     const databases = [...this.#round.union(this.#changed)]
-      .filter((path) => tracked.files.get(path)?.isDatabase && !EVENT_JOURNAL.test(path));
+      .filter((path) => tracked.files.get(path)?.isDatabase && !EVENT_JOURNAL.test(path) && !isKeyPath(path));
     const hasDatabase = (paths: ReadonlySet<string>): boolean => databases.some((path) => paths.has(path));
     if (databases.length > 1 && hasDatabase(this.#round) && hasDatabase(this.#changed)) {
       this.#skewed = databases.sort();
@@ -420,7 +426,7 @@ export class FolderReader implements ChangeReader, PathListener {
     const changed = this.#changed;
     // If only one file is changing, any of its states gives a consistent state of the folder.
     const isCut = round > 0 && this.#round.size === 1 && this.#renamed.size === 0 && changed.isSubsetOf(this.#round);
-    if (changed.size === 0 || isCut) return new Set();
+    if (changed.size === 0 || isCut || (round > 0 && this.#hasOnlyKeys())) return new Set();
     if (round < FULL_ROUNDS) {
       this.#changed = new Set();
       return changed;
@@ -429,6 +435,11 @@ export class FolderReader implements ChangeReader, PathListener {
     const isDue = (path: string): boolean =>
       isWithin(this.#renamed, path) || (round === FULL_ROUNDS && !this.tracked.files.get(path)?.isDatabase);
     return new Set(changed.values().filter((path) => isDue(path) && changed.delete(path)));
+  }
+
+  /** Whether only the databases of keys are changing. Each is consistent by itself, and their writes may never pause. */
+  #hasOnlyKeys(): boolean {
+    return this.#renamed.size === 0 && this.#round.values().every(isKeyPath) && this.#changed.values().every(isKeyPath);
   }
 
   #newNameOf(path: string): string | undefined {

@@ -45,6 +45,7 @@
  * `gap_control.ts` has the countermeasures for costly gaps.
  */
 export type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
+export { ConfinedFolder } from "./confined_folder.ts";
 export { HEADER } from "./database_file.ts";
 export { foldLogs } from "./fold_logs.ts";
 export { openCapture } from "./open_capture.ts";

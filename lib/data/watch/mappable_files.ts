@@ -1,6 +1,6 @@
 import { lstatSync, type Stats } from "node:fs";
 import { MS, orElse, setBounded, succeeds } from "../../base/mod.ts";
-import { volumeFolder } from "../../host/home/mod.ts";
+import { KEYS_FOLDER, volumeFolder } from "../../host/home/mod.ts";
 import { IN, type ProcessFiles, systemPath } from "../../host/sys/file_events/mod.ts";
 import { OpenEvents } from "./open_events.ts";
 import { databaseOf } from "./path_filter.ts";
@@ -44,6 +44,8 @@ export class MappableFiles implements Disposable {
 
   /** Adds the folder `path`, which can be opened as `location`. */
   addFolder(path: string, location: string): void {
+    // It has only databases, which have no `-shm` file to show that. Each answer would check all that are open.
+    if (path === KEYS_FOLDER) return;
     if (!succeeds(() => this.#events.add(path, location))) this.#hasUnwatchedFolder = true;
     this.#creditMs = -Infinity;
   }
@@ -106,7 +108,7 @@ export class MappableFiles implements Disposable {
       else this.#states.set(path, "absent");
     }
     for (const { file, path: seenPath, canMap } of this.processes.descriptors(() => true)) {
-      for (const path of canMap ? innerPathsOf(seenPath) : []) {
+      for (const path of canMap && !seenPath.includes(`/${KEYS_FOLDER}/`) ? innerPathsOf(seenPath) : []) {
         const found = this.stat(path);
         if (found?.ino === file.ino && found.dev === file.dev) this.#note(path, "mappable");
       }

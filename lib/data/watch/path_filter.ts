@@ -1,6 +1,7 @@
 import type { Ignore, Options } from "ignore";
 import { constants, existsSync, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
+import { KEYS_FOLDER } from "../../host/home/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
 
@@ -29,6 +30,11 @@ export function databaseOf(path: string): string | undefined {
   return /^(.*[^/])-(?:wal|journal|shm)$/s.exec(path)?.[1];
 }
 
+/** Whether a path is within the folder of `keyedDatabase`. It is replicated regardless of the user's `exclude` patterns. */
+export function isKeyPath(path: string): boolean {
+  return path.startsWith(KEYS_FOLDER) && path[KEYS_FOLDER.length] === "/";
+}
+
 /** Whether a path is one of Cell's own files, or a cache that is known by its name. Each node has its own. */
 export function isNeverCopied(path: string, isFolder: boolean): boolean {
   return CELL_FILE_OR_CACHE.test(isFolder ? `${path}/` : path);
@@ -49,7 +55,7 @@ export class PathFilter {
     for (let end = 0; this.#taggedFolders.size > 0 && (end = path.indexOf("/", end + 1)) > 0;) {
       if (this.#taggedFolders.has(path.slice(0, end))) return true;
     }
-    if (this.exclude.length === 0 || EVENT_JOURNAL.test(text)) return false;
+    if (this.exclude.length === 0 || EVENT_JOURNAL.test(text) || isKeyPath(text)) return false;
     if (this.#matches++ % MATCHES_MAX === 0) {
       const ignore = require("ignore") as (options: Options) => Ignore;
       this.#matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(this.exclude);

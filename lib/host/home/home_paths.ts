@@ -112,6 +112,8 @@ export function runDataDirectory(service: string): string {
  * after a restore.
  */
 export const HERE_SUFFIX = ".here";
+/** The folder, in a data folder, with the database of each key. */
+export const KEYS_FOLDER = ".cell-keys";
 /** The file in a data folder that holds the id of this node's copy. It disappears if the folder is deleted. */
 export const COPY_ID_FILE = `.copy${HERE_SUFFIX}`;
 

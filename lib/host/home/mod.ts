@@ -69,6 +69,7 @@ export {
   eventsFolder,
   existingRunDirectory,
   HERE_SUFFIX,
+  KEYS_FOLDER,
   home,
   imagesDirectory,
   keysDirectory,

@@ -57,11 +57,6 @@ export function currentRun(): KeyedRun | undefined {
   return currentScope(currentActiveCall()) as KeyedRun | undefined;
 }
 
-/** Runs a function outside of the current run. */
-export function outsideRuns<R>(work: () => R): R {
-  return withScope(undefined, work);
-}
-
 /** Whether a value has a `then` method. */
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === "function";

@@ -9,5 +9,5 @@
  * Turned down: the trace id, which parallel calls of one parent share without being a cycle.
  */
 export { callKeyed, callUnheld, servedKeyed, servedUnheld, withKeyHeld } from "./keyed_calls.ts";
-export { currentRun, type KeyedRun, outsideRuns } from "./keyed_run.ts";
+export { currentRun, type KeyedRun } from "./keyed_run.ts";
 export { keyText } from "./key_queue.ts";

@@ -19,6 +19,7 @@ const MODULES = {
     "detached",
     "durable",
     "event",
+    "keyedDatabase",
     "macro",
     "method",
   ],

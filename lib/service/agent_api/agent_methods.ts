@@ -7,6 +7,7 @@ import type { GatewayFeedApi } from "./gateway_feed_api.ts";
 import type { EventsApi } from "./events_api.ts";
 import type { StoredEventsApi } from "./stored_events_api.ts";
 import type { DataApi } from "./data_api.ts";
+import type { KeysApi } from "./keys_api.ts";
 import type { DataTransferApi } from "./data_transfer_api.ts";
 import type { UpgradeApi } from "./upgrade_api.ts";
 import type { ExecApi } from "./exec_api.ts";
@@ -49,6 +50,7 @@ export type AgentMethods =
   & GeneratedSecretsApi
   & DataApi
   & DataTransferApi
+  & KeysApi
   & UpgradeApi
   & ExecApi
   & ImagesApi

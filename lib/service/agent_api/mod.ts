@@ -41,6 +41,7 @@ export type * from "./gateway_feed_api.ts";
 export type * from "./history_api.ts";
 export { NO_RELEASE } from "./history_api.ts";
 export type * from "./images_api.ts";
+export type * from "./keys_api.ts";
 export type * from "./lend_api.ts";
 export type * from "./verification_api.ts";
 export type * from "./notify_api.ts";

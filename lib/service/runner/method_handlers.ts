@@ -5,7 +5,7 @@ import type { ReadResult } from "../../schema/typescript/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { Exports } from "../loader/mod.ts";
 import { oncePerEvent, type ServedHandler } from "../server/mod.ts";
-import { setKeyPath } from "./key_of_call.ts";
+import { withTurns } from "./keyed_method.ts";
 import { methodOptionsOf } from "./method_options.ts";
 import { currentStage } from "../../host/home/mod.ts";
 
@@ -37,7 +37,6 @@ export function handlersOf(
     }
     const handling = events !== undefined && Object.hasOwn(events.handles, name) ? events.handles[name] : undefined;
     const options = servedOptions(`${name} of ${path}`, methodOptionsOf(fn), handling);
-    if (keyed !== undefined && Object.hasOwn(keyed.methods, name)) setKeyPath(fn, keyed.methods[name]!);
     if (options?.idempotent) method.idempotent = true;
     if (options?.timeoutMs !== undefined) method.timeoutMs = options.timeoutMs;
     // A source's schema marks no scheduled method, and the gateway has to keep it from visitors.
@@ -47,6 +46,7 @@ export function handlersOf(
       ...(self === undefined ? {} : { self }),
       ...(options === undefined ? {} : { options }),
     };
+    if (keyed !== undefined) handlers[name] = withTurns(handlers[name], name, method, handling, keyed);
   }
   return handlers;
 }

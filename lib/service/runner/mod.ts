@@ -4,7 +4,7 @@
  * (`method_options.ts`).
  */
 export { handlersOf } from "./method_handlers.ts";
-export { keyedMethod } from "./keyed_method.ts";
+export { keyedMethod, noteKeyedDatabase } from "./keyed_method.ts";
 export { addMethodOptions, assertOptions, methodOptionsOf, setMethodOptions } from "./method_options.ts";
 export { readSchema, runFile } from "./run_file.ts";
 export { assertRunnable, serveDefaultExport } from "./script_mode.ts";

@@ -1,0 +1,144 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { holdsWithin, MIB, MINUTE, SECOND, sum } from "../../../lib/base/mod.ts";
+import { killHomeProcesses } from "../../../test/harness/mod.ts";
+import { type Case, type ClusterHome, compare, type LoadClient, type Measurement, takeTurns } from "../../harness/mod.ts";
+import { readCosts } from "../read_process_costs.ts";
+import { DataCluster, NORMAL, rowsSource, startCaller } from "./data_cluster.ts";
+import { failoverMs } from "./many_files.ts";
+import { plantKeys } from "./planted_files.ts";
+import { startWorkerd } from "./workerd.ts";
+
+const CALLERS = 64;
+const ROUNDS = { warmUps: 1, rounds: 5 };
+const ROUND_MS = 2 * SECOND;
+const READ_MS_MAX = 10 * MINUTE;
+
+/** Like `rowsSource`, with a database for each name. */
+const KEYED_SOURCE = `import { keyedDatabase, method } from "cell";
+const db = keyedDatabase(["CREATE TABLE rows (text)"]);
+export const greet = method({ shardBy: "name" }, ({ name }: { name: string }): { greeting: string } => {
+  db().query("INSERT INTO rows VALUES (?)").run(name.padEnd(100));
+  return { greeting: "Hello, " + name + "!" };
+});
+`;
+
+const writes: Case = {
+  name: "keys-writes",
+  summary: "writes to 10,000 keys at random, alone and with three copies, beside workerd's Durable Objects",
+  needsBinary: true,
+  async measure(context) {
+    const keys = 10_000;
+    const [single, cluster] = [await DataCluster.start(context, 1), await DataCluster.start(context, 3)];
+    const alone = await keyedCaller(single, keys);
+    const copied = await keyedCaller(cluster, keys);
+    const port = await startWorkerd(context, keys);
+    // workerd closes idle connections, so each round has a new client.
+    const workerd = (): Promise<LoadClient> => startCaller(single.homes[0]!, port, "http_client.ts");
+    context.progress("creating the databases");
+    for (const client of [alone, copied, await workerd()]) await touchKeys(client, keys);
+    const got = await takeTurns(ROUNDS, {
+      alone: () => alone.callsPerSecond(CALLERS, ROUND_MS),
+      copied: () => copied.callsPerSecond(CALLERS, ROUND_MS),
+      workerd: async () => await (await workerd()).callsPerSecond(CALLERS, ROUND_MS),
+    });
+    const about = { unit: "writes/s", reference: "Durable Objects" };
+    return [
+      compare({ ours: got.alone, reference: got.workerd }, {
+        ...about,
+        metric: "10,000 keys, one node",
+        target: { ratioMin: 2 },
+      }),
+      compare({ ours: got.copied, reference: got.workerd }, { ...about, metric: "10,000 keys, three copies" }),
+    ];
+  },
+};
+
+const cpu: Case = {
+  name: "keys-cpu",
+  summary: "the CPU time of all nodes for a write to one of 1,000 keys with three copies, beside a row in one file",
+  needsBinary: true,
+  async measure(context) {
+    const keys = 1000;
+    const cluster = await DataCluster.start(context, 3);
+    const keyed = await keyedCaller(cluster, keys);
+    const plain = await startCaller(await cluster.deploy("plain", rowsSource(NORMAL)), "plain");
+    await touchKeys(keyed, keys);
+    const agents = await Promise.all(cluster.homes.map((home) => home.agentPid()));
+    const cpuMs = (): number => sum(agents.map((pid) => readCosts(pid).cpuMs));
+    const rows: Measurement[] = [];
+    for (const callers of [1, CALLERS]) {
+      const cost = (client: LoadClient) => async (): Promise<number> => {
+        const [beforeMs, beganMs] = [cpuMs(), performance.now()];
+        const rate = await client.callsPerSecond(callers, ROUND_MS);
+        return (cpuMs() - beforeMs) * 1000 / (rate * (performance.now() - beganMs) / SECOND);
+      };
+      rows.push(compare(await takeTurns(ROUNDS, { ours: cost(keyed), reference: cost(plain) }), {
+        metric: `CPU for a write, ${callers} at once`,
+        unit: "us",
+        reference: "a row in one file",
+        target: { ratioMax: 3 },
+      }));
+    }
+    return rows;
+  },
+};
+
+const failover: Case = {
+  name: "keys-failover",
+  summary: "the time to fail over, and the owner's memory, with 100,000 keys beside ten",
+  needsBinary: true,
+  async measure(context) {
+    const cluster = await DataCluster.start(context, 3);
+    await touchKeys(await keyedCaller(cluster, 10), 10);
+    const folder = context.resources.temporaryDirectory();
+    await cluster.homes[0]!.cell("data", "pull", "rows", folder, "--key", "0");
+    const few = await measureFailover(cluster);
+    await few.killed.cell("up");
+    await cluster.untilInSync("rows");
+    context.progress("writing the databases");
+    await Promise.all(cluster.homes.map(({ home }) => killHomeProcesses(home)));
+    const bytes = readFileSync(join(folder, "0.sqlite"));
+    for (const { home } of cluster.homes) await plantKeys(home, "rows", 100_000, bytes);
+    context.progress("the nodes read the databases");
+    await Promise.all(cluster.homes.map((home) => home.cell("up")));
+    await holdsWithin(READ_MS_MAX, async () => await cluster.ownerInSync("rows") !== undefined, {
+      intervalMs: 2 * SECOND,
+    });
+    const many = await measureFailover(cluster);
+    const reference = "ten keys";
+    return [{
+      metric: "100,000 keys: no answers after the owner's death",
+      unit: "s",
+      value: many.ms / SECOND,
+      reference,
+      referenceValue: few.ms / SECOND,
+      target: { ratioMax: 1.2 },
+    }, {
+      metric: "100,000 keys: memory of the owner's agent and workers",
+      unit: "MiB",
+      value: many.bytes / MIB,
+      reference,
+      referenceValue: few.bytes / MIB,
+    }];
+  },
+};
+
+/** The costs of `keyedDatabase`. */
+export const KEY_CASES: readonly Case[] = [writes, cpu, failover];
+
+async function keyedCaller(cluster: DataCluster, keys: number): Promise<LoadClient> {
+  return await startCaller(await cluster.deploy("rows", KEYED_SOURCE), "rows", "keyed_client.ts", String(keys));
+}
+
+/** Makes three calls for each key, after which 95 % of the keys have a database. */
+async function touchKeys(client: LoadClient, keys: number): Promise<void> {
+  for (let calls = 0; calls < 3 * keys;) calls += await client.callsPerSecond(CALLERS, SECOND);
+}
+
+async function measureFailover(cluster: DataCluster): Promise<{ ms: number; bytes: number; killed: ClusterHome }> {
+  const owner = await cluster.untilInSync("rows");
+  await owner.cell("call", "rows", "greet", "name=x");
+  const bytes = readCosts(await owner.agentPid()).privateBytes;
+  return { bytes, ms: await failoverMs(owner, cluster.homes.find((home) => home !== owner)!), killed: owner };
+}
