@@ -18,4 +18,5 @@ export { event } from "./event.ts";
 export { keyedDatabase } from "./keyed_database.ts";
 export { macro } from "./macro.ts";
 export { method } from "./method_options.ts";
+export { signal, sleep, step } from "./workflow.ts";
 export { CellError } from "../lib/base/mod.ts";

@@ -60,6 +60,9 @@ test("the code exports nothing that the declaration keeps to itself", () => {
     "keyedDatabase",
     "macro",
     "method",
+    "signal",
+    "sleep",
+    "step",
   ]);
 });
 

@@ -52,7 +52,7 @@ export * from "./machine_conditions.ts";
 export * from "./pinned_nodes.ts";
 export { CONTROLS, escapeControl, withoutColors } from "./control_characters.ts";
 export { decodeLossily, decodeSource, decodeText, markedEncoding } from "./decode_text.ts";
-export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
+export { durationMsOf, parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { amended, hasReason, outageOf, reasonOf, unserved, withReason } from "./error_reason.ts";
 export { PYTHON_ENVIRONMENT_MARK } from "./python_environment_mark.ts";

@@ -33,3 +33,9 @@ export function parseDurationMs(text: string): number | undefined {
   }
   return length === text.trim().length && total > 0 && total < Infinity ? total : undefined;
 }
+
+/** Milliseconds of a duration such as "10m", or of a number of them; undefined for anything else. */
+export function durationMsOf(duration: unknown): number | undefined {
+  if (typeof duration === "string") return /^0+\s*(ms|[smhd])?$/.test(duration) ? 0 : parseDurationMs(duration);
+  return Number.isFinite(duration) ? Math.max(0, duration as number) : undefined;
+}

@@ -64,6 +64,7 @@ export {
   DEFAULT_LIMITS,
   DEFAULT_TIMEOUT_MS,
   type Hello,
+  isTransient,
   type MethodStats,
   notStarted,
   ownRefusal,

@@ -95,7 +95,6 @@ export {
   type Delay,
   DELAY_MS_MAX,
   delayOf,
-  durationMsOf,
   eventIncompatibilities,
   EventPublisher,
   handlerIncompatibilities,

@@ -1,13 +1,20 @@
 import type { ClockMock, ClockOptions } from "cell/test";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, durationMsOf } from "../../lib/base/mod.ts";
 import { cronProblem, nextOccurrenceMs } from "../../lib/schema/mod.ts";
-import { durationMsOf, methodOptionsOf } from "../../lib/service/mod.ts";
+import { methodOptionsOf } from "../../lib/service/mod.ts";
 import { withContext } from "./mock_call_context.ts";
 
 interface Planned {
   readonly atMs: number;
   readonly key: string | undefined;
   action(): unknown;
+}
+
+/** Work that goes on between two moves of the clock. */
+interface Follower {
+  /** Resolves when the work has nothing to do at the present time. */
+  settled(): Promise<void>;
+  close(): void;
 }
 
 let current: MockClock | undefined;
@@ -24,11 +31,18 @@ export function whenDue(planned: Planned): void {
   else current.plan(planned);
 }
 
-class MockClock implements ClockMock {
+/** The mocked clock; undefined while the time is real. */
+export function currentClock(): MockClock | undefined {
+  return current;
+}
+
+/** See `mockClock`. */
+export class MockClock implements ClockMock {
   readonly #realDate = Date;
   #nowMs: number;
   /** Sorted by time. */
   #planned: Planned[] = [];
+  #follower: Follower | undefined;
 
   constructor({ now = new Date(), schedules = [] }: ClockOptions) {
     this.#nowMs = new Date(now).getTime();
@@ -44,10 +58,12 @@ class MockClock implements ClockMock {
     const durationMs = durationMsOf(duration);
     if (durationMs === undefined) throw invalid(`expected a duration such as "10m", found ${duration}`);
     const endMs = this.#nowMs + durationMs;
+    await this.#follower?.settled();
     while ((this.#planned[0]?.atMs ?? Infinity) <= endMs) {
       const { atMs, action } = this.#planned.shift()!;
       this.#nowMs = atMs;
       await action();
+      await this.#follower?.settled();
     }
     this.#nowMs = endMs;
   }
@@ -57,8 +73,24 @@ class MockClock implements ClockMock {
     this.#planned = [...others, planned].sort((a, b) => a.atMs - b.atMs);
   }
 
+  /** Calls `action` when the clock reaches `atMs`, or soon if it has. Returns the function that cancels it. */
+  setTimer(atMs: number, action: () => void): () => void {
+    const planned = { atMs, key: undefined, action };
+    const immediate = atMs <= this.#nowMs ? setImmediate(action) : void this.plan(planned);
+    return () => {
+      clearImmediate(immediate);
+      this.#planned = this.#planned.filter((other) => other !== planned);
+    };
+  }
+
+  /** Makes the clock wait for `follower` before each move, and close it at the end. */
+  follow(follower: Follower): void {
+    this.#follower = follower;
+  }
+
   restore(): void {
     if (current !== this) return;
+    this.#follower?.close();
     globalThis.Date = this.#realDate;
     current = undefined;
   }

@@ -20,4 +20,6 @@ export { mock } from "./mock.ts";
 export { mockClock } from "./mock_clock.ts";
 export { connect } from "./portable_connect.ts";
 export { context, detached, provideContext, withContext } from "./mock_call_context.ts";
+export { provideRuns } from "./test_runs.ts";
+export { signal, sleep, step } from "../workflow.ts";
 export { installTestModules } from "./test_import_resolver.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
-import { retryDelayMs } from "./job_tracker.ts";
+import { retryDelayMs } from "../../schema/mod.ts";
 import { jobsFor, KEY_LENGTH_MAX, type NewEvent, ORPHAN_MS, WAITING_EVENTS_MAX, WINDOW } from "./mod.ts";
 import { EVENT, SimulatedCluster } from "./testing/simulated_cluster.ts";
 

@@ -18,9 +18,6 @@ export const PUBLISHER_SHARE_MAX = 0.9;
 /** The maximum number of characters of the error message in a dead letter. */
 export const ERROR_LENGTH_MAX = 2000;
 
-/** The delay before the first retry. It doubles with each retry, up to `RETRY_MS_MAX`. */
-export const RETRY_MS_FIRST = 1 * SECOND;
-export const RETRY_MS_MAX = 5 * MINUTE;
 /**
  * When an instance crashes, any of its running events may be the cause. After `SUSPECT_CRASHES` crashes an event is a
  * suspect, and an instance runs one suspect at a time. After `CRASHES_MAX`, which is below the threshold of a crash

@@ -1,11 +1,9 @@
-import { backoffMs, CellError, MIB, MinHeap } from "../../base/mod.ts";
-import { RETRIES } from "../../schema/mod.ts";
+import { CellError, MIB, MinHeap } from "../../base/mod.ts";
+import { RETRIES, RETRY_MS_MAX, retryDelayMs } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
 import type { EventHost, JobProgress, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
 import {
   CRASHES_MAX,
-  RETRY_MS_FIRST,
-  RETRY_MS_MAX,
   SUSPECT_CRASHES,
   WAITING_BYTES_MAX,
   WAITING_EVENTS_MAX,
@@ -15,8 +13,6 @@ import { PublisherQuota } from "./publisher_quota.ts";
 
 /** The delay before a job is resent after an instance has refused it for lack of headroom. */
 const REFUSED_MS = 200;
-/** The maximum random deviation of a retry delay, as a fraction. */
-const JITTER = 0.2;
 
 /** An event to add to the `JobTracker`. */
 export interface NewEvent {
@@ -41,12 +37,6 @@ export interface NewEvent {
 }
 
 type Then = (error?: CellError) => void;
-
-/** The wait before the retry that follows the `failures`-th failure. `chance` is in [0, 1). */
-export function retryDelayMs(failures: number, chance: number): number {
-  const plainMs = backoffMs(failures, RETRY_MS_FIRST, RETRY_MS_MAX);
-  return Math.min(RETRY_MS_MAX, plainMs * (1 + JITTER * (2 * chance - 1)));
-}
 
 /**
  * Tracks each event that this node stores: writes it to disk, schedules retries, and ends its jobs as done or as dead

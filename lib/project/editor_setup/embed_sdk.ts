@@ -22,6 +22,9 @@ const MODULES = {
     "keyedDatabase",
     "macro",
     "method",
+    "signal",
+    "sleep",
+    "step",
   ],
   test: ["mock", "mockClock", "mockEvent", "withContext"],
 };
@@ -50,7 +53,7 @@ core.installTestModules({ "cell": sdk, "cell/test": test });
 `,
   };
   for (const [module, names] of Object.entries(MODULES)) {
-    const start = module === "test" ? "core.provideContext();\n" : "";
+    const start = module === "test" ? "core.provideContext();\ncore.provideRuns();\n" : "";
     const list = names.join(", ");
     files[`${module}.js`] = `import core from "./core.cjs";\n${start}export const { ${list} } = core;\n`;
     files[`${module}.cjs`] = `const core = require("./core.cjs");\n${start}` +

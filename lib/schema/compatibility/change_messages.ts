@@ -69,20 +69,27 @@ export function resultOf(server: string): Direction {
 /**
  * The wording for events. A publisher does not know its handlers, so a handler may use only some of an event's fields.
  */
-export const EVENTS: Direction = {
+export const EVENTS: Direction = sentBy("the publisher", "the handler");
+
+/** The wording for the values that the runs of a workflow have stored for a later release. */
+export const STORED: Direction = sentBy("the running release", "this release");
+
+function sentBy(sender: string, receiver: string): Direction {
+  return {
   overlooksProperties: true,
-  differs: (sent, expected) => `the publisher sends ${sent}, the handler expects ${expected}`,
-  exceeds: (sent, expected) => `the publisher may send ${sent}, the handler expects ${expected}`,
-  fits: (sent, expected) => `the publisher sends ${sent}, and the handler accepts ${expected}`,
-  further: (accepted) => `the handler also accepts ${accepted}`,
+  differs: (sent, expected) => `${sender} sends ${sent}, ${receiver} expects ${expected}`,
+  exceeds: (sent, expected) => `${sender} may send ${sent}, ${receiver} expects ${expected}`,
+  fits: (sent, expected) => `${sender} sends ${sent}, and ${receiver} accepts ${expected}`,
+  further: (accepted) => `${receiver} also accepts ${accepted}`,
   missing: (what, isSometimesThere) =>
-    `the handler requires ${what} that the publisher ${isSometimesThere ? "may leave out" : "does not send"}`,
-  relaxed: (what) => `the handler does not require ${what} that the publisher sends`,
-  absent: (what) => `the handler accepts a further optional ${what}`,
-  unknown: (what) => `the publisher sends ${what} that the handler does not know`,
-  moved: (name, sent, expected) => `the publisher sends ${name} as ${sent}, the handler expects it as ${expected}`,
-  checks: (sent, expected) => checksText("the handler", expected, sent),
-};
+    `${receiver} requires ${what} that ${sender} ${isSometimesThere ? "may leave out" : "does not send"}`,
+  relaxed: (what) => `${receiver} does not require ${what} that ${sender} sends`,
+  absent: (what) => `${receiver} accepts a further optional ${what}`,
+  unknown: (what) => `${sender} sends ${what} that ${receiver} does not know`,
+  moved: (name, sent, expected) => `${sender} sends ${name} as ${sent}, ${receiver} expects it as ${expected}`,
+  checks: (sent, expected) => checksText(receiver, expected, sent),
+  };
+}
 
 function checksText(server: string, now: string, before: string): string {
   return [

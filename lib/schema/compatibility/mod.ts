@@ -23,7 +23,7 @@ import { didYouMean } from "../../base/mod.ts";
 import { positionsOf } from "../document/mod.ts";
 import { type Definitions, type Method, omitLabels, type Param, type Schema, type Type } from "../types/mod.ts";
 import { type Change, Comparison, type ElementList } from "./type_comparison.ts";
-import { argumentsOf, EVENTS, resultOf } from "./change_messages.ts";
+import { argumentsOf, type Direction, EVENTS, resultOf, STORED } from "./change_messages.ts";
 import { haveOtherChecks } from "./compare_constraints.ts";
 
 export type { Change } from "./type_comparison.ts";
@@ -81,16 +81,18 @@ export function compareMethods(caller: MethodWithTypes, server: MethodWithTypes)
 }
 
 /** The differences between the type of a published event and the type that a handler takes. Paths begin with `event`. */
-export function compareEventTypes(
-  published: { type: Type; types: Definitions },
-  taken: { type: Type; types: Definitions },
-): Change[] {
+export function compareEventTypes(published: TypeWithTypes, taken: TypeWithTypes): Change[] {
+  return compareSent(published, taken, "event", EVENTS);
+}
+
+/** Like `compareEventTypes`, for a value that one release has stored and another reads. */
+export function compareStoredTypes(stored: TypeWithTypes, read: TypeWithTypes): Change[] {
+  return compareSent(stored, read, "value", STORED);
+}
+
+function compareSent(sent: TypeWithTypes, taken: TypeWithTypes, path: string, direction: Direction): Change[] {
   const comparison = new Comparison();
-  comparison.compare(published.type, taken.type, "event", {
-    sender: published.types,
-    receiver: taken.types,
-    direction: EVENTS,
-  });
+  comparison.compare(sent.type, taken.type, path, { sender: sent.types, receiver: taken.types, direction });
   return comparison.finish();
 }
 
@@ -135,3 +137,5 @@ function streamOf(method: Method): { index: number; param: Param | undefined; te
   const text = index < 0 ? "no stream" : `a stream as argument ${index + 1}`;
   return { index, param: method.params[index], text };
 }
+
+type TypeWithTypes = { type: Type; types: Definitions };

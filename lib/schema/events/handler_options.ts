@@ -173,6 +173,10 @@ export function combinationProblems(options: WrittenOptions): OptionProblem[] {
     const message = "a workflow needs a key for its runs, so name a parameter in shardBy";
     return [{ option: "workflow", message, example: 'shardBy: "id", workflow: true' }];
   }
+  if (workflow && "maxConcurrency" in options) {
+    const message = "maxConcurrency cannot limit a workflow's runs. Let a step call a method that has the option";
+    return [{ option: "maxConcurrency", message, example: 'shardBy: "id", workflow: true' }];
+  }
   return (Object.keys(RULES) as (keyof WrittenOptions)[]).flatMap((option) => {
     const needs = RULES[option].needs?.find((other) => options[other] === undefined);
     if (options[option] === undefined || needs === undefined) return [];

@@ -12,6 +12,7 @@ export { callKey, type KeyPath, keyPathOf, keyProblem } from "./call_key.ts";
 export * from "./keyed_service.ts";
 export { cronProblem, nextOccurrenceMs } from "./cron.ts";
 export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";
+export { RETRY_MS_MAX, retryDelayMs } from "./retry_delay.ts";
 export * from "./service_events.ts";
 export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_options.ts";
 export { eventTypeOf, misfits, shardingProblem } from "./handler_type_compatibility.ts";

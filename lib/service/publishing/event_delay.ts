@@ -1,4 +1,4 @@
-import { CellError, DAY, didYouMean, parseDurationMs } from "../../base/mod.ts";
+import { CellError, DAY, didYouMean, durationMsOf } from "../../base/mod.ts";
 import type { OutgoingDelayedEvent } from "../agent_api/mod.ts";
 
 /** The longest delay: a leap year. */
@@ -7,12 +7,6 @@ const OPTIONS = ["after", "at", "key"];
 
 /** When a delayed event is due, and the key by which it replaces an earlier one. */
 export type Delay = Pick<OutgoingDelayedEvent, "dueAtMs" | "key">;
-
-/** Milliseconds of a duration such as "10m", or of a number of them; undefined for anything else. */
-export function durationMsOf(duration: unknown): number | undefined {
-  if (typeof duration === "string") return /^0+\s*(ms|[smhd])?$/.test(duration) ? 0 : parseDurationMs(duration);
-  return Number.isFinite(duration) ? Math.max(0, duration as number) : undefined;
-}
 
 /** Reads the options of `later`. A time in the past is due at once. Throws INVALID_ARGUMENT. */
 export function delayOf(event: string, options: { after?: unknown; at?: unknown; key?: unknown } | undefined): Delay {

@@ -19,4 +19,4 @@ export { assertEventName, EventPublisher, newEventId, PUBLISHING } from "./event
 export { type KnownEvent, type Party, readParties } from "./known_event_types.ts";
 export { registerEvents, warnOfIncompatibleEvents } from "./register_events.ts";
 export { publishEvent, sendEventsThrough } from "./publish_event.ts";
-export { type Delay, DELAY_MS_MAX, delayOf, durationMsOf } from "./event_delay.ts";
+export { type Delay, DELAY_MS_MAX, delayOf } from "./event_delay.ts";

@@ -7,6 +7,7 @@ import type { Exports } from "../loader/mod.ts";
 import { oncePerEvent, type ServedHandler } from "../server/mod.ts";
 import { withTurns } from "./keyed_method.ts";
 import { methodOptionsOf } from "./method_options.ts";
+import { withRuns } from "./workflow_method.ts";
 import { currentStage } from "../../host/home/mod.ts";
 
 /** The part of a service's type information that maps each method to an export, or to a member of the default class. */
@@ -47,6 +48,7 @@ export function handlersOf(
       ...(options === undefined ? {} : { options }),
     };
     if (keyed !== undefined) handlers[name] = withTurns(handlers[name], name, method, handling, keyed);
+    if (Object.hasOwn(keyed?.workflows ?? {}, name)) handlers[name] = withRuns(handlers[name]!, fn, name, keyed!.workflows![name]!);
   }
   return handlers;
 }

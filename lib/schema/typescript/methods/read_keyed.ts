@@ -3,6 +3,7 @@ import { eventTypeOf, type KeyedService, keyPathOf, keyProblem, type WorkflowSha
 import type { Definitions, Param, Type } from "../../types/mod.ts";
 import type { Draft } from "../constraint_recovery/name_constrained_versions.ts";
 import type { ReadContext } from "../read_context.ts";
+import { constantFields } from "./constant_values.ts";
 import { type ReadOptionsOfMethod, reportOption } from "./method_options.ts";
 import type { MethodSource } from "./method_source.ts";
 import type { OptionedMethod } from "./read_events.ts";
@@ -41,6 +42,7 @@ export function readKeyed(
   }
   if (calls.values().some((name) => name === "keyedDatabase")) keyed.hasDatabase = true;
   const workflows = methods.filter(({ options }) => options.values.workflow);
+  reportLooseWorkflows(context, calls, new Set(workflows.flatMap(({ options }) => options.calls)));
   if (workflows.length > 0) {
     const stepsOf = readSteps(context, calls, workflows.map(({ options }) => options.calls.at(-1)!));
     keyed.workflows = Object.fromEntries(workflows.map(({ source: { name } }, index): [string, WorkflowShape] => [
@@ -49,6 +51,21 @@ export function readKeyed(
     ]));
   }
   return Object.keys(keyed.methods).length > 0 || keyed.hasDatabase || keyed.workflows ? keyed : undefined;
+}
+
+/** Other files are skipped, since they may hold the workflows of other services. */
+function reportLooseWorkflows(
+  context: ReadContext,
+  calls: ReadonlyMap<ts.CallExpression, string>,
+  served: ReadonlySet<ts.CallExpression>,
+): void {
+  for (const [call, name] of calls) {
+    const [options] = call.arguments;
+    if (name !== "method" || served.has(call) || call.getSourceFile() !== context.source.entry) continue;
+    if (options === undefined || constantFields(context, options)?.get("workflow")?.value !== true) continue;
+    const message = "this workflow is no method, and its runs are stored under the method's name";
+    context.problems.add({ path: "", node: call.expression, depth: 0 }, message, "export it as it is");
+  }
 }
 
 function argumentsOf(params: readonly Param[], types: Definitions): WorkflowShape["args"] {

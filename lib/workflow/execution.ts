@@ -1,0 +1,338 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { CellError, durationMsOf, jsonText } from "../base/mod.ts";
+import { isTransient } from "../rpc/mod.ts";
+import { retryDelayMs, STEP_NAME_LENGTH_MAX, type WorkflowShape } from "../schema/mod.ts";
+import { attempt, onceOf, type StepFunction } from "./attempt.ts";
+import type { RunRow, RunTable, StepRow } from "./run_table.ts";
+import { patternOf, sleepName, waitName } from "./step_names.ts";
+import { decodeError, decodeValue, encodeError, encodeValue } from "./values.ts";
+
+/** The maximum number of steps, sleeps and waits of a run. Each execution replays all of them. */
+export const STEPS_MAX = 10_000;
+/** A run fails when its process has ended this often during one step, which may be what ends it. */
+export const CRASHES_MAX = 10;
+
+/** A workflow's function and options. */
+export interface WorkflowDefinition {
+  readonly name: string;
+  readonly fn: (...args: never[]) => unknown;
+  readonly retries: number;
+  readonly timeoutMs: number;
+  /** Undefined in a test, which reads no source. */
+  readonly shape: WorkflowShape | undefined;
+}
+
+/** How an execution ends. After "stopped", the journal already says what becomes of the run. */
+export type Ending =
+  | { readonly kind: "done"; readonly result: string }
+  | { readonly kind: "failed"; readonly thrown: unknown }
+  | { readonly kind: "waiting"; readonly pauses: number; readonly dueAtMs: number | null }
+  | { readonly kind: "stopped" };
+
+/** What an execution needs of its engine. */
+export interface ExecutionHost {
+  readonly service: string;
+  readonly table: RunTable;
+  /** Calls `action` at a time, or earlier. Returns the function that cancels it. */
+  setTimer(atMs: number, action: () => void): () => void;
+  /** Resolves when the copies have all writes so far. */
+  durable(): Promise<void>;
+  onEnd(execution: Execution, ending: Ending): void;
+  /** Takes back an execution that has ended as "waiting". Returns false if the run has gone on without it. */
+  resume(execution: Execution, pauses: number): boolean;
+}
+
+/** The execution that the running code belongs to. Within a step, `signal` is that of its attempt. */
+export interface Scope {
+  readonly execution: Execution;
+  readonly signal?: AbortSignal;
+}
+
+const scopes = new AsyncLocalStorage<Scope>();
+
+/** The scope of the running code; undefined outside of workflows. */
+export function currentExecution(): Scope | undefined {
+  return scopes.getStore();
+}
+
+/** A step that has ended, with the function that passes its outcome to the workflow. */
+interface Ready {
+  readonly step: StepRow;
+  deliver(): void;
+}
+
+/**
+ * One call of a workflow's function. A promise that the function awaits never settles once the execution has ended, so
+ * no `catch` or `finally` runs for a pause, and the garbage collector frees the rest.
+ */
+export class Execution {
+  readonly #steps: Map<string, StepRow>;
+  readonly #usedNames = new Set<string>();
+  /** The steps that wait for a time or a signal, each with the function that makes it look again. */
+  readonly #waiting = new Map<StepRow, () => void>();
+  readonly #ready: Ready[] = [];
+  #attempts = 0;
+  /** The latest of `StepRow.begun` and `StepRow.ended`. */
+  #position: number;
+  #pauses: number;
+  /** Set once it is decided. The execution ends when the attempts under way have. */
+  #ending: Ending | undefined;
+  #phase: "active" | "paused" | "over" = "active";
+  #isTurnScheduled = false;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(
+    readonly run: RunRow,
+    steps: readonly StepRow[],
+    private readonly workflow: WorkflowDefinition,
+    private readonly host: ExecutionHost,
+  ) {
+    this.#steps = new Map(steps.map((step) => [step.name, step]));
+    this.#position = steps.reduce((latest, { begun, ended }) => Math.max(latest, ended ?? begun), 0);
+    this.#pauses = run.pauses;
+  }
+
+  /** Calls the function, unless its release lacks a step that the run has stored. */
+  begin(): void {
+    const { fn, shape } = this.workflow;
+    const lost = shape && this.#steps.values().find(({ name, isDeclared }) => isDeclared && !patternOf(shape, name));
+    if (lost !== undefined) {
+      const advice = "Roll back and retry the run, or retry it now to go on without that step";
+      return void this.fail(`the run has stored the step ${jsonText(lost.name)}, which this release lacks. ${advice}`);
+    }
+    scopes.run({ execution: this }, async () => {
+      const result: unknown = await fn(...decodeValue(this.run.args) as never[]);
+      return encodeValue(result, "the result of the workflow");
+    }).then(
+      (result) => this.#decide({ kind: "done", result }),
+      (thrown: unknown) => this.#decide({ kind: "failed", thrown }),
+    );
+  }
+
+  step(name: string, fn: StepFunction): Promise<unknown> {
+    if (typeof fn !== "function") return this.fail(`step: expected a name and a function, found ${typeof fn}`);
+    return this.#perform(name, null, (step) => this.#attemptUntilEnded(step, fn));
+  }
+
+  sleep(name: string, until: unknown): Promise<unknown> {
+    const dueAtMs = timeOf(until);
+    if (dueAtMs === undefined) return this.fail(`sleep: expected a name and ${TIME_RULE}, found ${String(until)}`);
+    return this.#perform(sleepName(name), dueAtMs, async (step) => {
+      while (!isDue(step)) await this.#pause(step);
+      this.#endStep(step, "done", encodeValue(undefined, name));
+    });
+  }
+
+  wait(signal: string, timeout: unknown): Promise<unknown> {
+    const dueAtMs = timeout === undefined ? null : timeOf(timeout);
+    if (dueAtMs === undefined) return this.fail(`wait: expected ${TIME_RULE}, found ${String(timeout)}`);
+    let count = 1;
+    while (this.#usedNames.has(waitName(signal, count))) count++;
+    const waited = this.#perform(waitName(signal, count), dueAtMs, async (step) => {
+      let value: string | undefined;
+      while ((value = this.host.table.takeSignal(this.run.key, signal)) === undefined && !isDue(step)) {
+        await this.#pause(step);
+      }
+      if (value !== undefined) return this.#endStep(step, "done", value);
+      const error = new CellError("DEADLINE_EXCEEDED", `the signal ${signal} did not come in time`);
+      this.#endStep(step, "failed", encodeError(error));
+    });
+    // A workflow may begin to wait, and await the promise only after other steps.
+    waited.catch(() => {});
+    return waited;
+  }
+
+  /** Makes the waiting steps look again, because a signal has come or a time has passed. */
+  poke(): void {
+    if (this.#ending !== undefined) return;
+    for (const lookAgain of this.#waiting.values()) lookAgain();
+    this.#waiting.clear();
+    this.#scheduleTurn();
+  }
+
+  /** Begins no further step. The outcomes of attempts that are under way are still stored. */
+  stop(): void {
+    this.#ending = { kind: "stopped" };
+    this.#scheduleTurn();
+  }
+
+  /** Fails the run for a mistake in its program. Within a step the result rejects, and otherwise it never settles. */
+  fail(message: string): Promise<never> {
+    const thrown = new CellError("FAILED_PRECONDITION", message);
+    this.#decide({ kind: "failed", thrown });
+    return scopes.getStore()?.signal === undefined ? new Promise(() => {}) : Promise.reject(thrown);
+  }
+
+  /** Returns the stored outcome of a step, or else has `work` end it. */
+  #perform(name: string, dueAtMs: number | null, work: (step: StepRow) => Promise<void>): Promise<unknown> {
+    const problem = this.#problemWith(name);
+    if (problem !== undefined) return this.fail(problem);
+    this.#usedNames.add(name);
+    return new Promise((resolve, reject) => {
+      if (!this.#mayGoOn()) return;
+      this.#scheduleTurn();
+      const step = this.#steps.get(name) ?? this.#newStep(name, dueAtMs);
+      const deliver = (): void =>
+        step.state === "done" ? resolve(decodeValue(step.outcome!)) : reject(decodeError(step.outcome!));
+      // `work` throws only if the journal or the copies fail, which is nothing that the workflow should handle.
+      (step.ended === null ? work(step) : Promise.resolve()).then(
+        () => void (step.ended !== null && this.#ready.push({ step, deliver })),
+        () => this.stop(),
+      );
+    });
+  }
+
+  #problemWith(name: string): string | undefined {
+    if (typeof name !== "string" || name === "" || name.length > STEP_NAME_LENGTH_MAX || !name.isWellFormed()) {
+      return `a step needs a name of 1 to ${STEP_NAME_LENGTH_MAX} characters, found ${jsonText(String(name).slice(0, 50))}`;
+    }
+    if (scopes.getStore()?.signal !== undefined) {
+      return `${jsonText(name)} is within another step. Call step, sleep and wait from the workflow itself`;
+    }
+    if (this.#usedNames.has(name)) {
+      const example = "step(`ship ${item.id}`, ...)";
+      return `the name ${jsonText(name)} is used twice in one run. In a loop, give each its own, as in ${example}`;
+    }
+    if (this.#usedNames.size < STEPS_MAX) return undefined;
+    return `a run has at most ${STEPS_MAX} steps, sleeps and waits. Let a step start another run that goes on`;
+  }
+
+  #newStep(name: string, dueAtMs: number | null): StepRow {
+    const { shape } = this.workflow;
+    return {
+      name,
+      state: "waiting",
+      isDeclared: shape !== undefined && patternOf(shape, name) !== undefined ? 1 : 0,
+      attempts: 0,
+      crashes: 0,
+      begun: ++this.#position,
+      ended: null,
+      startedAtMs: Date.now(),
+      dueAtMs,
+      endedAtMs: null,
+      outcome: null,
+    };
+  }
+
+  async #attemptUntilEnded(step: StepRow, fn: StepFunction): Promise<void> {
+    if (step.state === "running") this.#afterCrash(step);
+    while (step.ended === null && this.#ending === undefined) {
+      if (step.dueAtMs !== null && !isDue(step)) {
+        await this.#pause(step);
+        continue;
+      }
+      this.#attempts++;
+      try {
+        await this.#attempt(step, fn);
+      } finally {
+        this.#attempts--;
+        this.#scheduleTurn();
+      }
+    }
+  }
+
+  /** The steps of one crash resume at different times, so that only the one that causes crashes sees the next. */
+  #afterCrash(step: StepRow): void {
+    const crashes = step.crashes + 1;
+    const dueAtMs = crashes === 1 ? null : Math.ceil(Date.now() + retryDelayMs(crashes - 1, Math.random()));
+    this.#store(step, { state: "waiting", attempts: step.attempts - 1, crashes, dueAtMs });
+    if (crashes >= CRASHES_MAX) void this.fail(`the process has ended ${crashes} times during the step ${step.name}`);
+  }
+
+  async #attempt(step: StepRow, fn: StepFunction): Promise<void> {
+    const { name, attempts } = step;
+    this.#store(step, { state: "running", attempts: attempts + 1, dueAtMs: null });
+    await this.host.durable().catch(() => this.stop());
+    if (this.#ending !== undefined) return this.#store(step, { state: "waiting", attempts });
+    const controller = new AbortController();
+    const once = onceOf(this.host.service, this.run.workflow, this.run.key, name);
+    const [outcome] = await Promise.allSettled([
+      scopes.run({ execution: this, signal: controller.signal }, attempt, name, fn, once, this.workflow.timeoutMs, controller),
+    ]);
+    this.#scheduleTurn();
+    if (outcome.status === "fulfilled") return this.#onResult(step, outcome.value);
+    const error = encodeError(outcome.reason);
+    if (!isTransient(outcome.reason) || step.attempts > this.workflow.retries) return this.#endStep(step, "failed", error);
+    const dueAtMs = Math.ceil(Date.now() + retryDelayMs(step.attempts, Math.random()));
+    this.#store(step, { state: "waiting", dueAtMs, outcome: error });
+  }
+
+  #onResult(step: StepRow, result: unknown): void {
+    let text: string;
+    try {
+      text = encodeValue(result, `the result of the step ${step.name}`);
+    } catch (thrown) {
+      // The step has had its effect, so the workflow must not take it for failed.
+      this.#decide({ kind: "failed", thrown });
+      return this.#store(step, { state: "waiting", outcome: encodeError(thrown) });
+    }
+    this.#endStep(step, "done", text);
+  }
+
+  #pause(step: StepRow): Promise<void> {
+    if (!this.#steps.has(step.name)) this.#store(step, {});
+    return new Promise((resolve) => this.#waiting.set(step, resolve));
+  }
+
+  #endStep(step: StepRow, state: "done" | "failed", outcome: string): void {
+    this.#store(step, { state, outcome, ended: ++this.#position, endedAtMs: Date.now() });
+  }
+
+  #store(step: StepRow, changes: Partial<StepRow>): void {
+    this.#steps.set(step.name, Object.assign(step, changes));
+    this.host.table.putStep(this.run.id, step);
+  }
+
+  /** A function that also awaits something other than a step may go on after its execution has paused. */
+  #mayGoOn(): boolean {
+    if (this.#phase === "paused") this.#phase = this.host.resume(this, this.#pauses) ? "active" : "over";
+    return this.#phase === "active" && this.#ending === undefined;
+  }
+
+  #decide(ending: Ending): void {
+    if (!this.#mayGoOn()) return;
+    this.#ending = ending;
+    this.#scheduleTurn();
+  }
+
+  /** A turn is a task of its own, so the function has done all that it can with the previous outcome. */
+  #scheduleTurn(): void {
+    if (this.#isTurnScheduled) return;
+    this.#isTurnScheduled = true;
+    setImmediate(() => {
+      this.#isTurnScheduled = false;
+      if (this.#phase === "active") this.#takeTurn();
+    });
+  }
+
+  #takeTurn(): void {
+    this.#cancelTimer?.();
+    if (this.#ending !== undefined) return this.#attempts === 0 ? this.#end("over", this.#ending) : undefined;
+    if (this.#ready.length > 0) {
+      this.#scheduleTurn();
+      return this.#ready.sort((a, b) => b.step.ended! - a.step.ended!).pop()!.deliver();
+    }
+    if (this.#waiting.size === 0) return;
+    const times = [...this.#waiting.keys()].flatMap(({ dueAtMs }) => dueAtMs ?? []);
+    const dueAtMs = times.length === 0 ? null : Math.min(...times);
+    if (this.#attempts === 0) this.#end("paused", { kind: "waiting", pauses: ++this.#pauses, dueAtMs });
+    else if (dueAtMs !== null) this.#cancelTimer = this.host.setTimer(dueAtMs, () => this.poke());
+  }
+
+  #end(phase: "paused" | "over", ending: Ending): void {
+    this.#phase = phase;
+    this.host.onEnd(this, ending);
+  }
+}
+
+const TIME_RULE = 'a duration such as "3d", milliseconds or a Date';
+
+function timeOf(until: unknown): number | undefined {
+  const nowMs = Date.now();
+  const durationMs = durationMsOf(until instanceof Date ? until.getTime() - nowMs : until);
+  return durationMs === undefined ? undefined : Math.min(Math.ceil(nowMs + durationMs), Number.MAX_SAFE_INTEGER);
+}
+
+function isDue({ dueAtMs }: StepRow): boolean {
+  return dueAtMs !== null && dueAtMs <= Date.now();
+}

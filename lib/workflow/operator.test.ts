@@ -1,0 +1,109 @@
+import { afterEach, expect, test } from "bun:test";
+import { CellError, DAY } from "../base/mod.ts";
+import type { EventType, WorkflowShape } from "../schema/mod.ts";
+import { step, TestService, wait } from "./testing/test_service.ts";
+
+let service: TestService;
+afterEach(() => service[Symbol.dispose]());
+
+const [TEXT, NUMBER, VOID] = (["string", "number", "undefined"] as const)
+  .map((kind) => ({ type: { kind }, types: {} })) as [EventType, EventType, EventType];
+
+function shapeOf(steps: WorkflowShape["steps"], key = TEXT): WorkflowShape {
+  return { args: { type: { kind: "tuple", items: [{ type: key.type }] }, types: {} }, steps };
+}
+
+test("a retry repeats the step that failed the run, and not one whose failure the workflow has handled", async () => {
+  const effects: string[] = [];
+  let isBroken = true;
+  const perform = (name: string): Promise<unknown> =>
+    step(name, () => {
+      effects.push(name);
+      if (isBroken) throw new CellError("FAILED_PRECONDITION", `cannot ${name}`);
+    });
+  service = new TestService(() => perform("ship").catch(() => perform("refund")));
+  await service.start("a");
+  await service.advance(90 * DAY);
+  expect(service.operator.runSummary()).toMatchObject({ failed: 1, lastFailed: { key: "a", error: "cannot refund" } });
+  isBroken = false;
+  expect(await service.operator.retryRuns({})).toBe(1);
+  await service.result("a");
+  expect(effects).toEqual(["ship", "refund", "refund"]);
+  expect((await service.operator.runs({ key: "a" }, 1))[0]!.steps).toMatchObject([
+    { name: "ship", state: "failed", attempts: 1, error: "cannot ship" },
+    { name: "refund", state: "done", error: null },
+  ]);
+});
+
+test("a cancelled run stores the step under way, begins no other, and goes on only for its key", async () => {
+  const [began, charged] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const effects: string[] = [];
+  service = new TestService(async () => {
+    await step("charge", () => (began.resolve(), effects.push("charge"), charged.promise));
+    await step("ship", () => void effects.push("ship"));
+  });
+  await service.start("a");
+  await began.promise;
+  expect(await service.operator.cancelRuns({ key: "a" })).toBe(1);
+  await expect(service.result("a")).rejects.toMatchObject({ code: "CANCELLED" });
+  charged.resolve();
+  await service.advance(DAY);
+  expect([effects, await service.operator.retryRuns({})]).toEqual([["charge"], 0]);
+  await service.operator.retryRuns({ key: "a" });
+  await service.result("a");
+  expect(effects).toEqual(["charge", "ship"]);
+});
+
+const OLD = { charge: TEXT, "item *": TEXT, "wait confirmed": VOID, "wait note": TEXT, ship: TEXT };
+
+async function serveWaitingRuns(): Promise<void> {
+  service = new TestService(async () => {
+    for (const name of ["charge", "item 1", "item 2", "of a library"]) await step(name, () => "done");
+    await wait("confirmed");
+  }, { shape: shapeOf(OLD) });
+  await Promise.all([service.start("a"), service.start("b"), service.send("a", "note", "early")]);
+  await service.advance(0);
+}
+
+test.each<[string, { [name: string]: EventType | undefined }, [string, number][]]>([
+  ["adds a step", { audit: TEXT }, []],
+  ["changes a step that no run has stored", { ship: NUMBER }, []],
+  ["no longer reads a result", { charge: VOID }, []],
+  ["computes a name", { charge: undefined, "ch*ge": TEXT }, []],
+  ["renames a step", { charge: undefined, pay: TEXT }, [['the step "charge" is gone', 2]]],
+  ["renames the steps of a loop", { "item *": undefined, "line *": TEXT }, [['the step "item *" is gone', 2]]],
+  ["renames a signal", { "wait confirmed": undefined }, [['the step "wait confirmed" is gone', 2]]],
+  ["changes a result", { charge: NUMBER }, [['the step "charge" has another type: value: the running release', 2]]],
+  ["changes a kept signal", { "wait note": NUMBER }, [['the step "wait note" has another type', 1]]],
+])("a release that %s", async (_, changes, expected) => {
+  await serveWaitingRuns();
+  const steps = JSON.parse(JSON.stringify({ ...OLD, ...changes }));
+  expect(await service.operator.runMisfits({ order: shapeOf(steps) }, false))
+    .toEqual(expected.map(([problem, runs]) => ({ workflow: "order", problem: expect.stringContaining(problem), runs })));
+});
+
+test("a release without the workflow, or with other arguments, fits only finished runs", async () => {
+  await serveWaitingRuns();
+  const misfits = (): Promise<unknown> =>
+    Promise.all([{}, { order: shapeOf(OLD, NUMBER) }].map((next) => service.operator.runMisfits(next, false)));
+  expect(await misfits()).toMatchObject([
+    [{ problem: "the workflow is gone", runs: 2 }],
+    [{ problem: expect.stringContaining("its arguments have changed"), runs: 2 }],
+  ]);
+  await service.operator.cancelRuns({});
+  expect(await misfits()).toEqual([[], []]);
+});
+
+test.each([false, true])("a run goes on without a stored step only if that was accepted: %p", async (isAccepted) => {
+  await serveWaitingRuns();
+  const { charge: pay, ...others } = OLD;
+  const shape = shapeOf({ ...others, pay });
+  await service.operator.runMisfits({ order: shape }, isAccepted);
+  let payments = 0;
+  service.restart({ shape, fn: () => step("pay", () => ++payments) });
+  await service.send("a", "confirmed");
+  await service.advance(0);
+  expect([await service.state("a"), payments]).toEqual(isAccepted ? ["done", 1] : ["failed", 0]);
+  await service.operator.retryRuns({});
+  expect(await service.result("a")).toBe(1);
+});
