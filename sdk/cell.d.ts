@@ -120,10 +120,8 @@ declare module "cell" {
   }
 
   /** Declares a workflow: `export const order = method({ shardBy: "id", workflow: true }, async (id: string) => ...)`. */
-  export function method<Args extends unknown[], Result>(
-    options: MethodOptions & { workflow: true },
-    fn: (...args: Args) => Result,
-  ): Workflow<Args, Awaited<Result>>;
+  // deno-lint-ignore ban-types -- as below
+  export function method<F extends Function>(options: MethodOptions & { workflow: true }, fn: F): Workflow<F>;
   /** Gives an exported function options: `export const add = method({ idempotent: true }, async (a: number) => ...)`. */
   // deno-lint-ignore ban-types -- a function type with parameters would give its `any` to those that have no annotation
   export function method<F extends Function>(options: MethodOptions, fn: F): F;
@@ -135,13 +133,13 @@ declare module "cell" {
   export type RunState = "running" | "waiting" | "done" | "failed" | "cancelled";
 
   /** A method with `workflow: true`. */
-  export interface Workflow<Args extends unknown[], Result> {
+  export interface Workflow<F> {
     /** Starts a run, unless its key has one. Returns the run's state once the start is on the copies. */
-    (...args: Args): Promise<RunState>;
+    (...args: F extends (...args: infer Args) => unknown ? Args : never): Promise<RunState>;
     /** The state of a key's run. Rejects with NOT_FOUND if there is none. */
     readonly state: (key: Key) => Promise<RunState>;
     /** Waits for the end of a key's run, and returns its result. Rejects with the run's error, CANCELLED or NOT_FOUND. */
-    readonly result: (key: Key) => Promise<Result>;
+    readonly result: (key: Key) => Promise<ResultOf<F>>;
   }
 
   /**

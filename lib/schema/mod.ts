@@ -21,7 +21,13 @@
  *
  * This file exports nothing of the last two: import them through their own `mod.ts`.
  */
-export { type Change, compareMethods, compareStoredTypes, compareSchemas, unnoticedMoves } from "./compatibility/mod.ts";
+export {
+  type Change,
+  compareMethods,
+  compareSchemas,
+  compareStoredTypes,
+  unnoticedMoves,
+} from "./compatibility/mod.ts";
 export { type Codec, compileCodec, compileMethod, type MethodCodec, unknownCodec } from "./codec/mod.ts";
 export { type Decision, nilMeaning, Row, type Test, type UnionPlan, unionPlan } from "./unions/mod.ts";
 export { kindsType, objectType, orNull } from "./document/mod.ts";

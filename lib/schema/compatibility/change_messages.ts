@@ -76,18 +76,18 @@ export const STORED: Direction = sentBy("the running release", "this release");
 
 function sentBy(sender: string, receiver: string): Direction {
   return {
-  overlooksProperties: true,
-  differs: (sent, expected) => `${sender} sends ${sent}, ${receiver} expects ${expected}`,
-  exceeds: (sent, expected) => `${sender} may send ${sent}, ${receiver} expects ${expected}`,
-  fits: (sent, expected) => `${sender} sends ${sent}, and ${receiver} accepts ${expected}`,
-  further: (accepted) => `${receiver} also accepts ${accepted}`,
-  missing: (what, isSometimesThere) =>
-    `${receiver} requires ${what} that ${sender} ${isSometimesThere ? "may leave out" : "does not send"}`,
-  relaxed: (what) => `${receiver} does not require ${what} that ${sender} sends`,
-  absent: (what) => `${receiver} accepts a further optional ${what}`,
-  unknown: (what) => `${sender} sends ${what} that ${receiver} does not know`,
-  moved: (name, sent, expected) => `${sender} sends ${name} as ${sent}, ${receiver} expects it as ${expected}`,
-  checks: (sent, expected) => checksText(receiver, expected, sent),
+    overlooksProperties: true,
+    differs: (sent, expected) => `${sender} sends ${sent}, ${receiver} expects ${expected}`,
+    exceeds: (sent, expected) => `${sender} may send ${sent}, ${receiver} expects ${expected}`,
+    fits: (sent, expected) => `${sender} sends ${sent}, and ${receiver} accepts ${expected}`,
+    further: (accepted) => `${receiver} also accepts ${accepted}`,
+    missing: (what, isSometimesThere) =>
+      `${receiver} requires ${what} that ${sender} ${isSometimesThere ? "may leave out" : "does not send"}`,
+    relaxed: (what) => `${receiver} does not require ${what} that ${sender} sends`,
+    absent: (what) => `${receiver} accepts a further optional ${what}`,
+    unknown: (what) => `${sender} sends ${what} that ${receiver} does not know`,
+    moved: (name, sent, expected) => `${sender} sends ${name} as ${sent}, ${receiver} expects it as ${expected}`,
+    checks: (sent, expected) => checksText(receiver, expected, sent),
   };
 }
 

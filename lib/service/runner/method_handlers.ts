@@ -48,7 +48,9 @@ export function handlersOf(
       ...(options === undefined ? {} : { options }),
     };
     if (keyed !== undefined) handlers[name] = withTurns(handlers[name], name, method, handling, keyed);
-    if (Object.hasOwn(keyed?.workflows ?? {}, name)) handlers[name] = withRuns(handlers[name]!, fn, name, keyed!.workflows![name]!);
+    if (Object.hasOwn(keyed?.workflows ?? {}, name)) {
+      handlers[name] = withRuns(handlers[name]!, fn, name, keyed!.workflows![name]!);
+    }
   }
   return handlers;
 }

@@ -8,4 +8,11 @@ export { keyedMethod, noteKeyedDatabase } from "./keyed_method.ts";
 export { addMethodOptions, assertOptions, methodOptionsOf, setMethodOptions } from "./method_options.ts";
 export { readSchema, runFile } from "./run_file.ts";
 export { assertRunnable, serveDefaultExport } from "./script_mode.ts";
-export { declareSignal, openTestEngine, provideTestRuns, runSleep, runStep, workflowMethod } from "./workflow_method.ts";
+export {
+  declareSignal,
+  openTestEngine,
+  provideTestRuns,
+  runSleep,
+  runStep,
+  workflowMethod,
+} from "./workflow_method.ts";

@@ -108,7 +108,9 @@ export function provideTestRuns(provided: NonNullable<typeof ofTests>): void {
 
 /** Returns an engine whose runs are only in memory. Without a `clock` it takes the real one. */
 export function openTestEngine(clock: Clock = realClock): Engine {
-  if (globalThis.Bun === undefined) throw new CellError("FAILED_PRECONDITION", "this runtime runs no workflows: use cell test");
+  if (globalThis.Bun === undefined) {
+    throw new CellError("FAILED_PRECONDITION", "this runtime runs no workflows: use cell test");
+  }
   return openEngine({ path: ":memory:", service: "test", clock, log: console.error });
 }
 
@@ -122,7 +124,9 @@ function define(start: object, definition: WorkflowDefinition): void {
 /** Without `shardBy`, each event has its run, and each time of a schedule. */
 function keyOfEvent({ cron }: WrittenOptions): string {
   const event = ofTests?.event() ?? currentCall()?.event;
-  return cron === undefined ? event?.id ?? crypto.randomUUID() : new Date(event?.scheduledAt ?? Date.now()).toISOString();
+  return cron === undefined
+    ? event?.id ?? crypto.randomUUID()
+    : new Date(event?.scheduledAt ?? Date.now()).toISOString();
 }
 
 function engine(): Engine {

@@ -132,7 +132,7 @@ test("wrong decorators and publishers are refused", async () => {
     @EventHandler("a") @EventHandler("b") twice() {}
     @EventHandler("a") @ResourceRequirements({ memroy: "1GB" }) misspelt() {}
     @EventHandler(String(1)) computed() {}
-    @ShardBy("protocol") alone(e: Found) {}
+    @ShardBy("protocol", "aave") alone(e: Found) {}
     @EventHandler bare() {}
   }
   @EventHandler("a") export function plain() {}
@@ -143,7 +143,7 @@ test("wrong decorators and publishers are refused", async () => {
     "the option on is given twice",
     "@ResourceRequirements has no field memroy. Did you mean memory?",
     expect.stringContaining("the arguments of @EventHandler must be known without running the code"),
-    expect.stringContaining("shardBy means nothing without the option on"),
+    expect.stringContaining("only means nothing without the option on"),
     '@EventHandler needs its arguments. Example: @EventHandler("order-placed")',
     expect.stringContaining("TypeScript has decorators only in classes"),
     expect.stringContaining("expected a name of 1 to 128 letters"),
