@@ -22,10 +22,10 @@ export async function startOnCell(context: CaseContext, { folder, certificate }:
   await serving.cell("secret", "set", "web", "--new", "--env-file", secret);
   await serving.cell("domains", "cert", HOST, certificate.chain, certificate.key);
   const placement = `\n[cell.cluster]\nkeep = 1\nwhere = ["node=${cluster.names.get(serving)}"]\n`;
-  for (const service of ["web", "billing", "pdf"]) appendFileSync(join(folder, service, "cell.toml"), placement);
+  for (const service of ["web", "pdf"]) appendFileSync(join(folder, service, "cell.toml"), placement);
   await serving.cell("deploy", folder);
   await cluster.addNode();
-  await cluster.untilInSync("orders");
+  for (const service of ["orders", "billing"]) await cluster.untilInSync(service);
   return {
     httpsPort,
     servingPids: () => withDescendants(processesOf(serving.home)),

@@ -23,6 +23,11 @@ export function method({ maxConcurrency = 64 }, run) {
   };
 }
 
+/** Nothing stores a step. */
+export function step(_name, run) {
+  return run();
+}
+
 /** An event is a request to `billing`, which queues it in memory. Nothing stores it. */
 export function event(name) {
   return (value) => post(process.env.BILLING_PORT, name, [value]);

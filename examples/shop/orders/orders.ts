@@ -47,7 +47,7 @@ export function unbilled(): Order[] {
   ).all();
 }
 
-/** Stores a receipt. An event can be delivered twice, so the first receipt stays. */
+/** Stores a receipt. A step can run twice, so the first receipt stays. */
 export function attachReceipt(orderId: u32, pdf: Uint8Array): void {
   db.run("UPDATE orders SET receipt = ? WHERE id = ? AND receipt IS NULL", [
     pdf,
