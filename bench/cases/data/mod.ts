@@ -10,6 +10,7 @@ import { newCopy, outages } from "./moves.ts";
 import { nodeAtRest } from "./node_at_rest.ts";
 import { POSTGRES_CASES } from "./postgres.ts";
 import { upload } from "./upload.ts";
+import { WORKFLOW_CASES } from "./workflows.ts";
 
 export const DATA_CASES: readonly Case[] = process.platform === "linux"
   ? [
@@ -19,6 +20,7 @@ export const DATA_CASES: readonly Case[] = process.platform === "linux"
     ...FAILOVER_CASES,
     ...MANY_FILES_CASES,
     ...KEY_CASES,
+    ...WORKFLOW_CASES,
     newCopy,
     ...LINE_CASES,
     upload,
