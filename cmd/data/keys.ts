@@ -15,7 +15,9 @@ const COLUMNS: readonly Column[] = [{ title: "KEY", align: "left" }, { title: "S
 export function parseKey(word: string): string {
   const key: unknown = word.startsWith('"') ? orElse(() => JSON.parse(word), undefined) : word;
   if (typeof key === "string") return key;
-  throw new UsageError("a key that begins with a double quote is written as a JSON string, as cell data --keys shows it");
+  throw new UsageError(
+    "a key that begins with a double quote is written as a JSON string, as cell data --keys shows it",
+  );
 }
 
 /** Writes a key as `parseKey` reads it. */
@@ -34,7 +36,9 @@ export async function showKeys(service: string, isJson: boolean): Promise<void> 
     .sort((one, other) => compareText(one.key, other.key));
   if (isJson) return await printJson({ service, keys });
   if (keys.length === 0) return say(`no key of ${service} has a database`);
-  await printLines(titledTable(COLUMNS, keys.map(({ key, bytes }) => [shownKey(key), formatSize(bytes)]), stdoutStyle()));
+  await printLines(
+    titledTable(COLUMNS, keys.map(({ key, bytes }) => [shownKey(key), formatSize(bytes)]), stdoutStyle()),
+  );
 }
 
 /** Restores one key, and reports it. */
@@ -56,7 +60,8 @@ export async function restoreKey(
 /** `cell data delete` */
 export function deleteCommand(): AnyCommand {
   return createSubcommand("delete", "delete the database of one key", {
-    description: "Delete the database of one key on all copies, while the other keys go on. Its next call starts afresh.",
+    description:
+      "Delete the database of one key on all copies, while the other keys go on. Its next call starts afresh.",
     examples: [["cell data delete rooms --key lobby", "asks first"]],
   })
     .argument("<service>", "a deployed service", parseDeployedName)
@@ -65,7 +70,10 @@ export function deleteCommand(): AnyCommand {
     .option("--json", "print { service, key, node }")
     .action(async (service, { key, yes }, command) => {
       await using agent = await connectToOwner(service);
-      await confirm(`The database of the key ${shownKey(key)} of ${service} will be deleted. Only a backup keeps it.`, yes);
+      await confirm(
+        `The database of the key ${shownKey(key)} of ${service} will be deleted. Only a backup keeps it.`,
+        yes,
+      );
       for await (const node of agent.deleteKey(service, JSON.stringify(key))) {
         if ("json" in command.optsWithGlobals()) await printJson({ service, key, node });
         say(`${service}: deleted the key ${shownKey(key)}`);

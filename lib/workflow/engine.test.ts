@@ -66,7 +66,17 @@ test("an early signal is kept as long as its run lasts, and each wait takes the 
 
 test("results keep their types, and are the same in the first execution as in later ones", async () => {
   const bytes = new Uint8Array(100_000).subarray(2, 5);
-  const value = [new Date(7), 5n, 2n ** 80n, bytes, Buffer.from("a"), new Map([[1, new Set(["x"])]]), undefined, null, NaN];
+  const value = [
+    new Date(7),
+    5n,
+    2n ** 80n,
+    bytes,
+    Buffer.from("a"),
+    new Map([[1, new Set(["x"])]]),
+    undefined,
+    null,
+    NaN,
+  ];
   const seen: unknown[] = [];
   service = new TestService(async () => {
     seen.push(await step("values", () => ({ value, [Symbol.for("cell.carried")]: {} })));
@@ -161,7 +171,11 @@ test.each<[string, () => Promise<unknown>, string]>([
   ["a repeated name", async () => void await Promise.all([1, 2].map(() => step("ship", () => {}))), "In a loop"],
   ["a step within a step", () => step("outer", () => step("inner", () => {})), "within another step"],
   ["a bad duration", () => sleep("pause", "soon"), 'such as "3d"'],
-  ["a result that is no data", () => step("get", () => ({ answer: new Response() })), "instance of Response at .answer"],
+  [
+    "a result that is no data",
+    () => step("get", () => ({ answer: new Response() })),
+    "instance of Response at .answer",
+  ],
   ["a result that is too large", () => step("get", () => "x".repeat(VALUE_LENGTH_MAX)), "more than 4 MiB"],
   ["too many steps", async () => {
     await Promise.all(Array.from({ length: STEPS_MAX + 1 }, (_, index) => sleep(`${index}`, "1d")));
@@ -192,7 +206,10 @@ test("a full disk refuses new runs, and the others go on when there is room", as
   await service.start("a");
   await service.advance(0);
   service.engine.journal.get("PRAGMA max_page_count = 1");
-  const [signalled, started] = await Promise.allSettled([service.send("a", "confirmed"), service.start("b", "x".repeat(99_999))]);
+  const [signalled, started] = await Promise.allSettled([
+    service.send("a", "confirmed"),
+    service.start("b", "x".repeat(99_999)),
+  ]);
   expect([signalled.status, started.status]).toEqual(["rejected", "rejected"]);
   service.engine.journal.get("PRAGMA max_page_count = 99999");
   await service.advance(3 * DAY);

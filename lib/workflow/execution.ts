@@ -184,7 +184,9 @@ export class Execution {
 
   #problemWith(name: string): string | undefined {
     if (typeof name !== "string" || name === "" || name.length > STEP_NAME_LENGTH_MAX || !name.isWellFormed()) {
-      return `a step needs a name of 1 to ${STEP_NAME_LENGTH_MAX} characters, found ${jsonText(String(name).slice(0, 50))}`;
+      return `a step needs a name of 1 to ${STEP_NAME_LENGTH_MAX} characters, found ${
+        jsonText(String(name).slice(0, 50))
+      }`;
     }
     if (scopes.getStore()?.signal !== undefined) {
       return `${jsonText(name)} is within another step. Call step, sleep and wait from the workflow itself`;
@@ -247,12 +249,22 @@ export class Execution {
     const controller = new AbortController();
     const once = onceOf(this.host.service, this.run.workflow, this.run.key, name);
     const [outcome] = await Promise.allSettled([
-      scopes.run({ execution: this, signal: controller.signal }, attempt, name, fn, once, this.workflow.timeoutMs, controller),
+      scopes.run(
+        { execution: this, signal: controller.signal },
+        attempt,
+        name,
+        fn,
+        once,
+        this.workflow.timeoutMs,
+        controller,
+      ),
     ]);
     this.#scheduleTurn();
     if (outcome.status === "fulfilled") return this.#onResult(step, outcome.value);
     const error = encodeError(outcome.reason);
-    if (!isTransient(outcome.reason) || step.attempts > this.workflow.retries) return this.#endStep(step, "failed", error);
+    if (!isTransient(outcome.reason) || step.attempts > this.workflow.retries) {
+      return this.#endStep(step, "failed", error);
+    }
     const dueAtMs = Math.ceil(Date.now() + retryDelayMs(step.attempts, Math.random()));
     this.#store(step, { state: "waiting", dueAtMs, outcome: error });
   }

@@ -43,7 +43,8 @@ export class Journal {
 
   /** `onRollback` is called when writes that had seemed to succeed are lost. Throws FAILED_PRECONDITION. */
   constructor({ path, isSyncedElsewhere }: JournalOptions, private readonly onRollback: (error: CellError) => void) {
-    const refuse = (why: string): CellError => new CellError("FAILED_PRECONDITION", `opening the runs in ${path}: ${why}`);
+    const refuse = (why: string): CellError =>
+      new CellError("FAILED_PRECONDITION", `opening the runs in ${path}: ${why}`);
     this.#database = orThrow(() => open(path, isSyncedElsewhere), (error) => refuse(toCellError(error).message));
     const { user_version: format } = this.get<{ user_version: number }>("PRAGMA user_version")!;
     if (format !== FORMAT) throw refuse(`its format is ${format}, and this version of cell reads ${FORMAT}`);

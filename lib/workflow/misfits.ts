@@ -59,7 +59,9 @@ function misfitSteps(
     const problem = problems.get(cacheKey);
     if (problem !== undefined) runsByProblem.set(problem, (runsByProblem.get(problem) ?? new Set()).add(run));
   }
-  if (isAccepted) { for (const runs of runsByProblem.values()) for (const run of runs) forgetLackingSteps(engine, run, other); }
+  if (isAccepted) {
+    for (const runs of runsByProblem.values()) for (const run of runs) forgetLackingSteps(engine, run, other);
+  }
   return [...runsByProblem].map(([problem, runs]) => ({ workflow, problem, runs: runs.size }));
 }
 

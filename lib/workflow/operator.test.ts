@@ -79,7 +79,9 @@ test.each<[string, { [name: string]: EventType | undefined }, [string, number][]
   await serveWaitingRuns();
   const steps = JSON.parse(JSON.stringify({ ...OLD, ...changes }));
   expect(await service.operator.runMisfits({ order: shapeOf(steps) }, false))
-    .toEqual(expected.map(([problem, runs]) => ({ workflow: "order", problem: expect.stringContaining(problem), runs })));
+    .toEqual(
+      expected.map(([problem, runs]) => ({ workflow: "order", problem: expect.stringContaining(problem), runs })),
+    );
 });
 
 test("a release without the workflow, or with other arguments, fits only finished runs", async () => {

@@ -94,7 +94,15 @@ function runView(run: RunRow, stored: StepRow[], hasSteps: boolean): RunView {
 }
 
 function stepView({ name, state, attempts, startedAtMs, endedAtMs, dueAtMs, outcome }: StepRow): StepView {
-  return { name, state, attempts, startedAtMs, endedAtMs, dueAtMs, error: messageOf(state === "done" ? null : outcome) };
+  return {
+    name,
+    state,
+    attempts,
+    startedAtMs,
+    endedAtMs,
+    dueAtMs,
+    error: messageOf(state === "done" ? null : outcome),
+  };
 }
 
 function messageOf(error: string | null): string | null {

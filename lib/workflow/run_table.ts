@@ -76,7 +76,8 @@ export class RunTable {
 
   /** The earliest time after `afterMs` at which a run is due. */
   nextDueAtMs(afterMs: number): number | null {
-    return this.journal.get<{ at: number | null }>("SELECT min(dueAtMs) AS at FROM runs WHERE dueAtMs > ?", afterMs)!.at;
+    return this.journal.get<{ at: number | null }>("SELECT min(dueAtMs) AS at FROM runs WHERE dueAtMs > ?", afterMs)!
+      .at;
   }
 
   /** The runs of a key that are running or waiting. */

@@ -54,7 +54,11 @@ export function decodeValue(text: string): unknown {
 export function encodeError(thrown: unknown): string {
   const { message, code, data } = toCellError(thrown);
   const name = thrown instanceof Error ? String(thrown.name) : "Error";
-  const stored = { name, message: String(message).slice(0, MESSAGE_LENGTH_MAX), ...thrown instanceof CellError && { code } };
+  const stored = {
+    name,
+    message: String(message).slice(0, MESSAGE_LENGTH_MAX),
+    ...thrown instanceof CellError && { code },
+  };
   return orElse(() => encodeValue({ ...stored, data }, "the error"), undefined) ?? encodeValue(stored, "the error");
 }
 

@@ -168,6 +168,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/state": ["test/agent"],
   "lib/store": ["test/store", "test/recipes/lost_majority"],
   "lib/vivaldi": ["test/cluster/vivaldi"],
+  "lib/workflow": ["test/workflows"],
   "lib/worker": ["test/agent"],
   "main.ts": ["cmd", "test/service"],
   "package-lock.json": ["lib/net", "lib/shm", "test/service", "test/gateway/public"],

@@ -2,12 +2,7 @@ import { CellError, MIB, MinHeap } from "../../base/mod.ts";
 import { RETRIES, RETRY_MS_MAX, retryDelayMs } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
 import type { EventHost, JobProgress, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
-import {
-  CRASHES_MAX,
-  SUSPECT_CRASHES,
-  WAITING_BYTES_MAX,
-  WAITING_EVENTS_MAX,
-} from "./event_limits.ts";
+import { CRASHES_MAX, SUSPECT_CRASHES, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "./event_limits.ts";
 import { INTERRUPTED, type Outcome } from "./peer_channel_messages.ts";
 import { PublisherQuota } from "./publisher_quota.ts";
 

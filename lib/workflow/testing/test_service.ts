@@ -12,8 +12,10 @@ import { operatorRequests } from "../operator.ts";
 import type { RunRequests } from "../requests.ts";
 
 export const step = (name: string, fn: StepFunction): Promise<unknown> => currentExecution()!.execution.step(name, fn);
-export const sleep = (name: string, until: unknown): Promise<unknown> => currentExecution()!.execution.sleep(name, until);
-export const wait = (name: string, timeout?: unknown): Promise<unknown> => currentExecution()!.execution.wait(name, timeout);
+export const sleep = (name: string, until: unknown): Promise<unknown> =>
+  currentExecution()!.execution.sleep(name, until);
+export const wait = (name: string, timeout?: unknown): Promise<unknown> =>
+  currentExecution()!.execution.wait(name, timeout);
 
 const detach = AsyncLocalStorage.snapshot();
 
