@@ -42,9 +42,25 @@ test("a line that runs Streamlit keeps its own options, and the arguments of its
     .toMatch(/a\.py --server\.port \{port\} --server\.address=\{host\} \S+ \S+ -- --fast$/);
 });
 
-test.each([
+const PINNED = { "requirements.txt": "Django==5.1.6\npsycopg2-binary==2.9.10" };
+
+test.each<[Record<string, string>, string, string, boolean]>([
   [{ "docker/Dockerfile": "FROM python:3.14.1-slim AS build" }, "docker/Dockerfile", "python3 3.14.1.", false],
   [{ "requirements.txt": "Django[argon2]==6.1" }, "requirements.txt", "Django 6 needs python3 3.12 or later", true],
+  [{ ...PINNED, dockerfile: "FROM python:3.8" }, "dockerfile", "install python3.8 there", true],
+  [{ ...PINNED, ".python-version": "3.12.1" }, ".python-version", "install python3.12 there", true],
+  [
+    { ...PINNED, ".devcontainer/Dockerfile": "FROM example.com/devcontainers/python:1-3.11-bookworm" },
+    ".devcontainer/Dockerfile",
+    "install python3.11 there",
+    true,
+  ],
+  [
+    { ...PINNED, ".devcontainer/devcontainer.json": '{ "image": "example.com/devcontainers/python:3.12" }' },
+    ".devcontainer/devcontainer.json",
+    "install python3.12 there",
+    true,
+  ],
 ])("the version of Python that %j implies is named", (files, at, text, isEssential) => {
   expect(recipeOf({ ...DJANGO, ...files }).todos).toContainEqual({
     at,

@@ -6,7 +6,7 @@ import { isTable } from "../../host/toml/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 import { findTool, hasProgram, type PythonTool, settingOf, toolTodos } from "./python_tools.ts";
 import { BUILD_FOLDER, type Command, when } from "./recipe.ts";
-import { versionTodos } from "./wanted_version.ts";
+import { pinnedPythonTodos, versionTodos } from "./wanted_version.ts";
 
 /** The folder into which the build installs the dependencies. */
 export const PACKAGES_FOLDER = `${BUILD_FOLDER}/site-packages`;
@@ -15,6 +15,7 @@ export const REQUIREMENTS_FILES = ["requirements.txt", "requirements/production.
 /** The folder of the packages that the import adds to locked ones. It is searched last, so the locked versions win. */
 const ADDED_FOLDER = `${BUILD_FOLDER}/added-packages`;
 const DJANGO_6 = /^django(?:\[.*\])? *[=>~]= *6\b/i;
+const PINNED = /^[^#;]*==/;
 const PRODUCTION_GROUPS = ["prod", "production"];
 
 /** The commands that install a project's dependencies, and the folders that they fill, in the order of their search. */
@@ -89,8 +90,10 @@ export class PythonPackages {
   /** The user's remaining work on the dependencies. */
   todos(): Todo[] {
     const version = settingOf(this.project, "pyproject.toml", "project.requires-python");
+    const declared = { at: "pyproject.toml", version };
+    const isPinned = this.#tool !== undefined || this.#requirements.some((line) => PINNED.test(line));
     return [
-      ...versionTodos(this.project, "python3", { at: "pyproject.toml", version }),
+      ...isPinned ? pinnedPythonTodos(this.project, declared) : versionTodos(this.project, "python3", declared),
       ...when(this.#requirements.some((line) => DJANGO_6.test(line)), {
         text: "Django 6 needs python3 3.12 or later, and Debian 12 has 3.11. Check the version on your nodes.",
         at: this.#file,
