@@ -298,6 +298,16 @@ test("the parts of the laptop's address do not become secrets, which would hide 
   expect(text).toContain('secrets = ["A_KEY"]');
 });
 
+test("nor do parts without an underscore, or the address of a development container", () => {
+  const text = imported({
+    ...NODE,
+    "requirements.txt": "psycopg2-binary",
+    ".env": "DBHOST=localhost\nDBPASS=x\nDBNAME=a\nCACHE=redis://redis:10000/0\nA_KEY=b",
+  });
+  expect(text).toContain('secrets = ["A_KEY"]');
+  expect(text).not.toContain("Correct DBHOST");
+});
+
 test("a missing file of --from is called missing", () => {
   expect(() => imported(NODE, { from: "nope.yml" })).toThrow("there is no such file");
 });

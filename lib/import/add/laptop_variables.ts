@@ -1,4 +1,4 @@
-import { addressesOf, isLocal, partsOf, type ProgramFacts } from "../evidence/mod.ts";
+import { addressesOf, isOnLaptop, partsOf, type ProgramFacts } from "../evidence/mod.ts";
 import type { Database } from "./databases.ts";
 import { partValues } from "./part_variables.ts";
 import type { Variables } from "./url_variables.ts";
@@ -10,7 +10,7 @@ import type { Variables } from "./url_variables.ts";
 export function laptopVariables(database: Database, service: string, facts: ProgramFacts, url: string): Variables {
   const parts = partValues(database, service);
   const addresses = addressesOf(facts).filter((one) =>
-    one.engine?.added === database.name && (isLocal(one) || !one.host.includes(".")) && !one.name.includes("TEST")
+    one.engine?.added === database.name && isOnLaptop(one) && !one.name.includes("TEST")
   );
   const entries = addresses.flatMap((address): [string, string][] => {
     if (address.url !== undefined) {

@@ -136,6 +136,7 @@ test.each<[string, Files, string, RegExp]>([
 
 test.each<[Files, RegExp[]]>([
   [{ "app.js": "process.env.DATABASE_URL" }, []],
+  [{ "app.js": "process.env.STORE", ".env": "STORE=postgres://localhost/a" }, []],
   [{ "app.js": "// DATABASE_URL" }, [/no code of shop that reads DATABASE_URL/]],
   [{ "requirements.txt": "Django", "shop/settings.py": "DATABASES = {}" }, [/dj-database-url/, /psycopg\[binary\]/]],
   [{ "app.js": "process.env.DB_HOST" }, [/no variable for the password/, /connection use DB_PORT/]],

@@ -12,7 +12,7 @@ import { type Client, programSteps } from "./program_steps.ts";
 import { readTargetApp, refusal, type TargetApp, type TargetService } from "./target_app.ts";
 import { urlVariables } from "./url_variables.ts";
 import { laptopVariables } from "./laptop_variables.ts";
-import { addressesOf, isLocal, readProgramFacts } from "../evidence/mod.ts";
+import { addressesOf, isOnLaptop, readProgramFacts } from "../evidence/mod.ts";
 
 /** A service that gets the database, with its new settings. */
 export interface ConnectedService extends Pick<Client, "name" | "file" | "config"> {
@@ -116,7 +116,7 @@ function connect(
   // Secrets would hide some parts of the new connection, and the others would break the one to that server.
   const parts = partsReadBy(program, database);
   const hasFarHost = !facts.isExample &&
-    addressesOf(facts).some((one) => parts.get(one.name) === "host" && !isLocal(one) && one.host.includes("."));
+    addressesOf(facts).some((one) => parts.get(one.name) === "host" && !isOnLaptop(one));
   const usual = Object.entries(urlVariables(database, service, program))
     .filter(([variable]) =>
       !hasFarHost || (variable !== missingPortVariable(parts) && (parts.get(variable) ?? "url") === "url")

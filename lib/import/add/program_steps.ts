@@ -71,7 +71,9 @@ function unreadPort(database: Database, { name, program, variables }: Client): T
 
 function readsUrl(program: ProgramSigns, variables: Variables): boolean {
   const variable = Object.keys(variables)[0]!;
-  return variable.startsWith("SPRING_") || program.mentions(variable) || program.find(READS_URL) !== undefined;
+  const withUrl = Object.keys(variables).filter((name) => variables[name] === variables[variable]);
+  return variable.startsWith("SPRING_") || withUrl.some((name) => program.mentions(name)) ||
+    program.find(READS_URL) !== undefined;
 }
 
 function missingDriver({ scheme, title }: Database, { name, program }: Client): Todo | undefined {

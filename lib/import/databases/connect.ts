@@ -8,6 +8,7 @@ import {
   type Engine,
   ENGINES,
   isLocal,
+  isOnLaptop,
   partsOf,
   type ProgramFacts,
 } from "../evidence/mod.ts";
@@ -76,15 +77,15 @@ export function connect(facts: ProgramFacts, situation: Situation): Connection {
     );
     if (!isRead) todos.push(unknownVariable(peer, Object.keys(guessed)));
   }
-  const stranded = addresses.filter((one) => isLocal(one) && !peerAt(one, peers) && !one.name.includes("TEST"));
+  const stranded = addresses.filter((one) => isOnLaptop(one) && !peerAt(one, peers) && !one.name.includes("TEST"));
   const missing = ENGINES.filter((engine) => !peers.some(({ port }) => port === engine.port))
     .flatMap((engine) => missingTodo(engine, facts, addresses, situation));
-  const laptops = stranded.filter(({ engine }) => engine === undefined && !facts.isExample);
+  const laptops = stranded.filter((one) => isLocal(one) && one.engine === undefined && !facts.isExample);
   if (laptops.length > 0) {
     const text = `On a node, localhost is not your laptop. Correct ${nameList(laptops.map(({ name }) => name))}.`;
     todos.push({ text, at: laptops[0]!.at, isEssential: true });
   }
-  const replaced = stranded.filter(({ engine }) => engine?.added)
+  const replaced = stranded.filter(({ engine }) => engine?.added && !peers.some(({ port }) => port === engine.port))
     .flatMap((one) => one.url ? [one.name] : [...partsOf(one, facts).keys()]);
   return { templates, dropped: [...Object.keys(templates), ...replaced], todos: [...missing, ...todos] };
 }
@@ -108,7 +109,7 @@ function missingTodo(engine: Engine, facts: ProgramFacts, addresses: readonly Ad
   const { drivers, hasEmbedded, isExample } = facts;
   const isAlike = (other: Engine | undefined): boolean => other === engine || Boolean(other?.isSql && engine.isSql);
   const known = addresses.filter((one) => isAlike(one.engine) && !one.name.includes("TEST"));
-  const [address] = known.filter((one) => one.engine === engine && (isLocal(one) || !one.host.includes(".")));
+  const [address] = known.filter((one) => one.engine === engine && isOnLaptop(one));
   const isSettled = known.some((one) => !isExample || isLocal(one)) ||
     ENGINES.some((one) => isAlike(one) && at.peers.some(({ port }) => port === one.port));
   if (address === undefined && (isSettled || drivers.keys().find(isAlike) !== engine)) return [];

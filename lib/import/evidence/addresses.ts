@@ -6,7 +6,7 @@ const LOCAL_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[?::1\]?|host\.docker
 const URL_PARTS =
   /^(?<scheme>[\w+:]+):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^/]*))?@)?(?<host>\[::1\]|[\w.-]+)(?::(?<port>\d+))?(?<path>\/[^?#]*)?(?:\?(?<query>[^#]*))?$/;
 /** Matches the start of a name that means a project's SQL server, of whichever engine. */
-const SQL_NAME = /(?:^|_)(?:DB|DATABASE|SQL)(?:_|$)/;
+const SQL_NAME = /(?:^|_)(?:DB|DATABASE|SQL)(?:_|HOST$)/;
 
 /** The endings of the variables that have the parts of a connection, such as DB_USER beside DB_HOST. */
 const PART_ENDINGS = {
@@ -57,6 +57,11 @@ export function addressesOf({ variables, drivers }: ProgramFacts): Address[] {
 /** Whether an address leads to the machine that uses it. */
 export function isLocal({ host }: Address): boolean {
   return LOCAL_HOST.test(host);
+}
+
+/** Whether an address leads to the developer's machine, or to a container there, whose name has no dot. */
+export function isOnLaptop(address: Address): boolean {
+  return isLocal(address) || !address.host.includes(".");
 }
 
 /** Returns the variables that belong to an address such as DB_HOST, each with the part that it has. */
