@@ -34,6 +34,12 @@ test.each<[string, Files, string[]]>([
     ...DRIZZLE,
     "scripts/up.ts": 'import { migrate } from "drizzle-orm/node-postgres/migrator";',
   }, ['before_release = ["tsx scripts/up.ts"]']],
+  ["a script that imports the call, and whose runner is no dependency", {
+    ...node(KIT, { "db:migrate": "pnpm dlx tsx db/up.ts" }),
+    ...DRIZZLE,
+    "db/up.ts": 'import { run } from "./run.js";',
+    "db/run.ts": 'import { migrate } from "drizzle-orm/libsql/migrator";',
+  }, ['before_release = ["tsx db/up.ts"]', "must package.json The migration runs with tsx"]],
   ["Prisma's script for development", { ...node({ prisma: "7" }, { migrate: "prisma migrate dev" }), ...PRISMA }, [
     'before_release = ["prisma migrate deploy"]',
   ]],

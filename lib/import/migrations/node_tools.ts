@@ -1,3 +1,4 @@
+import { dirname, join } from "node:path";
 import { CellError, orElse, tolerating } from "../../base/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 
@@ -73,6 +74,8 @@ const NOT_FOR_PRODUCTION =
   /(?<![a-z])(?:dev(?:elopment)?|test(?:ing)?|e2e|local|staging|reset|fresh|down|rollback)(?![a-z])/i;
 /** Matches the calls with which a project's own script applies the migrations of Drizzle or Knex. */
 const MIGRATOR = /drizzle-orm\/[\w-]+\/migrator|\.migrate\.latest\(/;
+/** Matches the import of a file of the project, without its ending. */
+const OWN_IMPORT = /["'](\.\.?\/[\w./-]+?)(?:\.m?[jt]s)?["']/g;
 const RUNS_FILE = /\b(tsx|ts-node|node|bun)(?: run)?((?: \S+)*?) ([\w./-]+\.[cm]?[jt]s)$/;
 
 /** Returns the migration of a folder with a `package.json`. The project's own script comes first, for its options. */
@@ -91,15 +94,26 @@ export function nodeMigration(project: ProjectFolder): NodeMigration | undefined
     if (written === undefined && (!isSetUp(project) || isPushed)) continue;
     const first = (written ?? line) === line && firstStep?.(project);
     const text = `${tool} has no migrations yet, so the database would get no tables. Write the first:`;
-    return { tool, line: written ?? line, todos: first ? [{ text, lines: [first], isEssential: true }] : [] };
+    const todos = first ? [{ text, lines: [first], isEssential: true }] : runnerTodos(written ?? line, packages);
+    return { tool, line: written ?? line, todos };
   }
   return undefined;
+}
+
+/** Asks for a runner of TypeScript that a script downloads at each run, as with `npx`. */
+function runnerTodos(line: string, packages: object): Todo[] {
+  const [runner] = /^(?:tsx|ts-node)(?= )/.exec(line) ?? [];
+  if (runner === undefined || runner in packages) return [];
+  const text = `The migration runs with ${runner}, which a node does not download. Add it to devDependencies.`;
+  return [{ text, at: "package.json", isEssential: true }];
 }
 
 /** The command of a step that runs a file with a migrator, without the env file, which a node lacks. */
 function migratorLine(project: ProjectFolder, step: string): string | undefined {
   const [, runner, options = "", file = ""] = RUNS_FILE.exec(step) ?? [];
-  if (!MIGRATOR.test(textOf(project, file))) return undefined;
+  const imported = [...textOf(project, file).matchAll(OWN_IMPORT)]
+    .flatMap(([, path]) => ["ts", "js", "mjs"].map((ending) => join(dirname(file), `${path}.${ending}`)));
+  if (![file, ...imported].some((path) => MIGRATOR.test(textOf(project, path)))) return undefined;
   return `${runner}${options.replace(/ --env-file[= ]\S+/g, "")} ${file}`;
 }
 
