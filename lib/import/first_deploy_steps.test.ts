@@ -12,6 +12,7 @@ const FOR_DEVELOPMENT = {
   Dockerfile: "FROM golang",
   "compose.yml": { services: { web: { build: ".", volumes: [".:/src"], command: "air" } } },
 };
+const PNPM = { "package.json": { scripts: { start: "node a.js" }, dependencies: { a: "1" } }, "pnpm-lock.yaml": "" };
 const SUBCOMMAND = 'cobra.Command{\nUse: "serve",\n}\ncmd.Flags().IntP("port", "p", 80, "")\nhttp.ListenAndServe(a)';
 const README = "```\ndocker run -p 5432:5432 -v a:/pg postgres\n```\n```sh\ndocker run -p 80:8088 \\\n" +
   "  -e DB=/data/a.db -e KEY=hidden -v ./a:/data -v a.ini:/etc/a.ini -v b:/b:ro ann/shop:1\n```";
@@ -166,6 +167,13 @@ test.each<[string, Files, string[], string?]>([
     "admin/index.php": "",
     ".htaccess": "RewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule ^.*$ /go.php [L]",
   }, ["= '/go.php';"]],
+  ["pnpm has yet to be told which scripts may run", PNPM, ["must pnpm-lock.yaml", "pnpm approve-builds"]],
+  ["pnpm has been told", { ...PNPM, "pnpm-workspace.yaml": "allowBuilds:\n  esbuild: true" }, ["!approve-builds"]],
+  ["the build script names the files that it writes", {
+    "package.json": {
+      scripts: { start: "node dist/main", build: "nest build && tailwindcss -i a.css -o ./assets/dist/a.css -o ../b" },
+    },
+  }, ['files = ["dist assets/dist/a.css"]']],
   ["a PHP site lies in www", { "www/index.php": "", "lib/a.php": "" }, ["-t www", "!must"]],
   ["its Dockerfile wins", { "www/index.php": "", Dockerfile: "FROM php\nCOPY www ." }, ["dockerfile:Dockerfile"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

@@ -14,6 +14,8 @@ import { writtenPaths } from "./written_paths.ts";
 const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew Hono\b|\bHapi\.server\(/;
 const WEB_PACKAGES = ["express", "fastify", "koa", "next", "nuxt", "astro", "vite", "serve", "@adonisjs/core"];
 const BUILT_FOLDER = /(?<=[ =](?:\.\/)?)(?:[\w-]+\/)*?(?:dist|build|out|lib|\.output)(?=\/| |$)/g;
+/** Matches the option with which a tool such as Tailwind or esbuild is told a path in the project to write. */
+const OUTPUT_OPTION = / (?:-o|--out(?:put|file|dir|-dir))[= ](?:\.\/)?(\w[\w.-]*(?:\/\w[\w.-]*)*)\/?(?= |$)/g;
 /** A server has no `.env`, and its files do not change. */
 const DEVELOPMENT_OPTIONS = / --env-file[= ]\S+| --watch(?= |$)| --hot\b|(?<=^tsx) watch\b/g;
 const DEVELOPMENT_SERVER = /^(?:(?:ng|webpack|vue-cli-service) serve|gatsby develop|docusaurus start|parcel|vite)\b/;
@@ -56,6 +58,12 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
         found.command && !found.entry,
         ...versionTodos(project, "node", { at: "package.json", version: npm.nodeVersions }),
       ),
+      ...when(npm.lacksApprovals && found.build !== undefined && found.build.length > 0, {
+        text: "From version 11, pnpm fails until you have said which dependencies may run their build scripts:",
+        lines: ["pnpm install", "pnpm approve-builds"],
+        at: "pnpm-lock.yaml",
+        isEssential: true,
+      }),
       ...when(found.command && npm.hasOldPnpm, {
         text:
           "This pnpm installs native addons only for this machine. For other platforms, import with pnpm 10.14 or later.",
@@ -160,6 +168,7 @@ function builtFolders(npm: NpmProject, line: string): string[] {
     ...when(hasPage, outputFolder(npm.config("vite"), "outDir", "dist")),
     ...when(/\b(?:react-router|react-scripts|remix) (?:vite:)?build/.test(build) || npm.has("@sveltejs/kit"), "build"),
     ...when(build.includes("next build"), ".next"),
+    ...[...build.matchAll(OUTPUT_OPTION)].map(([, path]) => path!),
     ...project.list(".").filter((name) => build.split(/[ =/]/).includes(name) && project.hasFile(`${name}/index.html`))
       .filter((name) => project.hasFile(`${name}/package.json`)).map((name) => `${name}/dist`),
     ...["dist", "build", "client/build", "frontend/build"].filter((name) =>

@@ -18,6 +18,8 @@ const LOCK_FILES = {
 };
 const FOLDER_OPTIONS: Readonly<Record<string, string>> = { npm: "--prefix", pnpm: "--dir", yarn: "--cwd" };
 const RUNS_SCRIPT = /^(?:npm|pnpm|yarn|bun) (?:run(?:-script)? )?([\w:-]+)(?: --)?( .*)?$/;
+/** Matches the settings with which pnpm decides on the build scripts of dependencies. */
+const APPROVALS = /^(?:allowBuilds|dangerouslyAllowAllBuilds|strictDepBuilds):/m;
 /** Ends the expansion of scripts that call each other. */
 const SCRIPT_DEPTH_MAX = 4;
 
@@ -29,6 +31,8 @@ export class NpmProject {
   readonly manager: string;
   /** Whether the project pins a pnpm that refuses the options for a platform. */
   readonly hasOldPnpm: boolean;
+  /** Whether a new pnpm would refuse to install, if a dependency has a build script. */
+  readonly lacksApprovals: boolean;
   /** The versions of Node that `engines` allows. */
   readonly nodeVersions: string | undefined;
   /** The path from the topmost folder with a lock file to the project. It is empty outside a workspace. */
@@ -56,6 +60,9 @@ export class NpmProject {
     this.hasOldPnpm = declared === "pnpm" && version !== "" && Bun.semver.satisfies(version, "<10.14");
     this.nodeVersions = stringsOf(json["engines"]).get("node");
     this.manager = declared ?? locks[0]?.manager ?? "npm";
+    const settings = project.text(join(this.#workspace?.root ?? ".", "pnpm-workspace.yaml")) ?? "";
+    this.lacksApprovals = this.manager === "pnpm" && !APPROVALS.test(settings) &&
+      !(version !== "" && Bun.semver.satisfies(version, "<11"));
     this.pathInWorkspace = relative(locks.at(-1)?.folder ?? folders[0]!, folders[0]!);
   }
 
