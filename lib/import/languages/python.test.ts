@@ -69,6 +69,12 @@ test.each<[Record<string, string>, string, string, boolean]>([
   });
 });
 
+test("an entry that computes the module of Django's settings runs before they are read", () => {
+  const entry = 'import django\nos.environ.setdefault("DJANGO_SETTINGS_MODULE", chosen)';
+  const files = { ...DJANGO, "shop/wsgi.py": entry, "shop/settings.py": '"django.contrib.staticfiles"' };
+  expect(recipeOf(files).command![2]).toStartWith("import sys, shop.wsgi; del sys.modules['shop.wsgi']; from django");
+});
+
 test("a list of Django's hosts in a branch of the settings is named", () => {
   const settings = 'if ON_HEROKU:\n    ALLOWED_HOSTS = ["*"]\nelse:\n    ALLOWED_HOSTS = [".localhost"]';
   expect(recipeOf({ ...DJANGO, "shop/settings.py": settings }).todos)

@@ -113,14 +113,17 @@ function django(project: ProjectFolder, sources: readonly Source[], service: str
     settings.flatMap((file) => pathBesideCode(file, /^STATIC_ROOT.*/m.exec(file.text)?.[0] ?? "") ?? [])[0];
   const has = (pattern: RegExp): boolean => production.has(pattern);
   const servesFiles = has(/WhiteNoiseMiddleware/) || !has(/contrib\.staticfiles/);
-  const options = moduleOf(entry.path, root) + server.options;
+  // Only the entry knows a module of settings that it computes. The server imports it again, with WhiteNoise.
+  const module = moduleOf(entry.path, root);
+  const choice = production.module === undefined ? `import sys, ${module}; del sys.modules['${module}']; ` : "";
+  const options = module + server.options;
   // Without DEBUG, django-compressor fails on each page whose files it has not compressed in advance.
   const steps = ["collectstatic --noinput", ...when(has(/^COMPRESS_OFFLINE *= *True/m), "compress --force")];
   return {
     title: "Django",
     root,
     ...servesFiles ? { line: `${server.packages[0]} ${options}`, packages: server.packages } : {
-      line: `python3 -c "${ADD_WHITENOISE} ${server.code}" ${options}`,
+      line: `python3 -c "${choice}${ADD_WHITENOISE} ${server.code}" ${options}`,
       comment: `${server.title}, with WhiteNoise added to serve the static files.`,
       packages: [...server.packages, "whitenoise"],
     },
