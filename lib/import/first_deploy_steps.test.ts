@@ -13,6 +13,7 @@ const FOR_DEVELOPMENT = {
   "compose.yml": { services: { web: { build: ".", volumes: [".:/src"], command: "air" } } },
 };
 const PNPM = { "package.json": { scripts: { start: "node a.js" }, dependencies: { a: "1" } }, "pnpm-lock.yaml": "" };
+const NEST = { "package.json": { scripts: { start: "nest start", build: "nest build" } }, "drizzle.config.ts": "" };
 const SUBCOMMAND = 'cobra.Command{\nUse: "serve",\n}\ncmd.Flags().IntP("port", "p", 80, "")\nhttp.ListenAndServe(a)';
 const README = "```\ndocker run -p 5432:5432 -v a:/pg postgres\n```\n```sh\ndocker run -p 80:8088 \\\n" +
   "  -e DB=/data/a.db -e KEY=hidden -v ./a:/data -v a.ini:/etc/a.ini -v b:/b:ro ann/shop:1\n```";
@@ -174,6 +175,8 @@ test.each<[string, Files, string[], string?]>([
       scripts: { start: "node dist/main", build: "nest build && tailwindcss -i a.css -o ./assets/dist/a.css -o ../b" },
     },
   }, ['files = ["dist assets/dist/a.css"]']],
+  ["a file beside src moves the output of Nest", NEST, ['command = ["node dist/src/main"]', 'files = ["dist"]']],
+  ["unless it is excluded", { ...NEST, "tsconfig.build.json": { exclude: ["*.config.ts"] } }, ['"node dist/main"']],
   ["a PHP site lies in www", { "www/index.php": "", "lib/a.php": "" }, ["-t www", "!must"]],
   ["its Dockerfile wins", { "www/index.php": "", Dockerfile: "FROM php\nCOPY www ." }, ["dockerfile:Dockerfile"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

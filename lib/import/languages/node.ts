@@ -3,6 +3,7 @@ import { type NodeMigration, nodeMigration } from "../migrations/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { withAssignedAddress } from "./listen_address.ts";
+import { nestOutput } from "./nest_output.ts";
 import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";
 import { NpmProject } from "./npm_project.ts";
 import { outsideDataTodos } from "./outside_data.ts";
@@ -114,16 +115,17 @@ function entryLine({ project, main, manager, scripts }: NpmProject): string {
 }
 
 function ownServer(npm: NpmProject, script: string, sources: readonly Source[], migration = ""): Recipe {
+  const ofNest = npm.expanded("npm run build").includes("nest build") ? nestOutput(npm.project) : undefined;
   const line = mapSteps(
     script,
     (step) =>
       step.replace(/^nodemon\b.* (\S+\.[cm]?js)$/, "node $1").replace(/^nest start.*/, "node dist/main")
-        .replace(DEVELOPMENT_OPTIONS, ""),
+        .replace(/(?<= (?:\.\/)?)dist(?=\/main\b)/, ofNest ?? "dist").replace(DEVELOPMENT_OPTIONS, ""),
   );
   const files = npm.ownBuild().length === 0 ? [] : builtFolders(npm, line);
   // Compiled code finds its neighbours in the output folder.
   const running = sources.map(({ path, text }) => ({
-    path: path.replace(/^src(?=\/.*\.ts$)/, files[0] ?? "src"),
+    path: path.replace(/^src(?=\/.*\.ts$)/, ofNest ?? files[0] ?? "src"),
     text,
   }));
   const listens = line.includes("{port}") || WEB_PACKAGES.some((name) => npm.has(name)) ||
