@@ -9,6 +9,7 @@ import { type FileChange, newFile, withItem, withSetting } from "./file_change.t
 import { missingPortVariable, partsReadBy } from "./part_variables.ts";
 import { ProgramSigns } from "./program_signs.ts";
 import { type Client, programSteps } from "./program_steps.ts";
+import { schemaScriptTodos } from "./schema_script.ts";
 import { readTargetApp, refusal, type TargetApp, type TargetService } from "./target_app.ts";
 import { urlVariables } from "./url_variables.ts";
 import { laptopVariables } from "./laptop_variables.ts";
@@ -49,8 +50,9 @@ export function planAddition(path: string, database: Database, names: readonly s
     throw refusal(`${service} is the database itself. Name the services that use it`);
   }
   const clients = app.clients.map((client) => connect(app, client, database, service));
+  const created = existing === undefined ? [serverFile(app, database, service)] : [];
   const files = [
-    ...existing === undefined ? [serverFile(app, database, service)] : [],
+    ...created,
     ...clients.map(({ change }) => change),
     withItem(app.file, ["app", "generated_secrets"], database.secret),
   ];
@@ -63,7 +65,10 @@ export function planAddition(path: string, database: Database, names: readonly s
       { name, deployedName: deployed(name), file, config, variables: Object.keys(variables) }
     )),
     files: files.filter(({ lines }) => lines.length > 0),
-    todos: clients.flatMap((client) => programSteps(database, client)),
+    todos: [
+      ...clients.flatMap((client) => programSteps(database, client)),
+      ...created.flatMap(({ path }) => schemaScriptTodos(app, database, path)),
+    ],
   };
 }
 
