@@ -177,6 +177,13 @@ test.each<[string, Files, string[], string?]>([
   }, ['files = ["dist assets/dist/a.css"]']],
   ["a file beside src moves the output of Nest", NEST, ['command = ["node dist/src/main"]', 'files = ["dist"]']],
   ["unless it is excluded", { ...NEST, "tsconfig.build.json": { exclude: ["*.config.ts"] } }, ['"node dist/main"']],
+  ["PHP's code names its database", { "index.php": "", "db.php": "$a = new mysqli('localhost');" }, [
+    "must db.php The program needs MariaDB",
+  ]],
+  ["also through PDO", { "index.php": 'new PDO("pgsql:host=localhost")' }, ["cell add postgres"]],
+  ["Quarkus has its own drivers", { "pom.xml": "quarkus-jdbc-postgresql", "src/main/java/A.java": "" }, [
+    "cell add postgres",
+  ]],
   ["a PHP site lies in www", { "www/index.php": "", "lib/a.php": "" }, ["-t www", "!must"]],
   ["its Dockerfile wins", { "www/index.php": "", Dockerfile: "FROM php\nCOPY www ." }, ["dockerfile:Dockerfile"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

@@ -18,4 +18,4 @@ export type { FileChange } from "./file_change.ts";
 export { type Addition, planAddition } from "./plan_addition.ts";
 export { writeChanges } from "./write_changes.ts";
 export { ProgramSigns } from "./program_signs.ts";
-export { urlVariables } from "./url_variables.ts";
+export { isOfFramework, urlVariables } from "./url_variables.ts";

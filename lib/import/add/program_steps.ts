@@ -3,7 +3,7 @@ import type { Todo } from "../proposal/mod.ts";
 import type { Database } from "./databases.ts";
 import { missingPortVariable, type Part, partsReadBy } from "./part_variables.ts";
 import type { ProgramSigns } from "./program_signs.ts";
-import { type Variables } from "./url_variables.ts";
+import { isOfFramework, type Variables } from "./url_variables.ts";
 import { PYTHON_DRIVERS } from "../evidence/mod.ts";
 
 /** A service that gets a database. */
@@ -72,7 +72,7 @@ function unreadPort(database: Database, { name, program, variables }: Client): T
 function readsUrl(program: ProgramSigns, variables: Variables): boolean {
   const variable = Object.keys(variables)[0]!;
   const withUrl = Object.keys(variables).filter((name) => variables[name] === variables[variable]);
-  return variable.startsWith("SPRING_") || withUrl.some((name) => program.mentions(name)) ||
+  return isOfFramework(variable) || withUrl.some((name) => program.mentions(name)) ||
     program.find(READS_URL) !== undefined;
 }
 

@@ -21,6 +21,7 @@ interface Connection {
 
 /** The programs that do not take the usual URL. The first row that returns variables decides. */
 const CLIENTS: readonly ((connection: Connection) => Variables | false)[] = [
+  quarkus,
   spring,
   rq,
   python,
@@ -28,6 +29,11 @@ const CLIENTS: readonly ((connection: Connection) => Variables | false)[] = [
   rails,
   laravel,
 ];
+
+/** Whether a framework reads this variable, so that the program's code does not name it. */
+export function isOfFramework(variable: string): boolean {
+  return /^(?:SPRING|QUARKUS)_/.test(variable);
+}
 
 /** Returns the variables that lead a program to the database that runs as `service`. */
 export function urlVariables(database: Database, service: string, program: ProgramSigns): Variables {
@@ -43,6 +49,19 @@ export function urlVariables(database: Database, service: string, program: Progr
   const query = scheme === "postgresql" ? "?sslmode=disable" : "";
   const ofUrl = CLIENTS.map((client) => client(connection)).find(Boolean) || { [variable]: scheme + rest + query };
   return { ...ofUrl, ...partVariables(database, service, program) };
+}
+
+function quarkus(
+  { database: { scheme, user, path }, program, password, address, rest }: Connection,
+): Variables | false {
+  if (!program.dependsOn("java", /io\.quarkus/)) return false;
+  if (scheme === "redis") return { QUARKUS_REDIS_HOSTS: scheme + rest };
+  const driver = scheme === "mysql" && program.dependsOn("java", /jdbc-mariadb/) ? "mariadb" : scheme;
+  return {
+    QUARKUS_DATASOURCE_JDBC_URL: `jdbc:${driver}://${address}/${path}`,
+    QUARKUS_DATASOURCE_USERNAME: user,
+    QUARKUS_DATASOURCE_PASSWORD: password,
+  };
 }
 
 function spring({ database, program, password, address, rest }: Connection): Variables | false {

@@ -1,5 +1,5 @@
 import { addressPrefix, nameList } from "../../base/mod.ts";
-import { ProgramSigns } from "../add/mod.ts";
+import { isOfFramework, ProgramSigns } from "../add/mod.ts";
 import type { Peer, SurveyedService } from "../compose/mod.ts";
 import type { Todo } from "../proposal/mod.ts";
 import {
@@ -73,7 +73,7 @@ export function connect(facts: ProgramFacts, situation: Situation): Connection {
     for (const [name, text] of Object.entries(guessed)) templates[name] ??= text;
     const read = engine ? new ProgramSigns(facts.folder).variables() : [];
     const isRead = Object.entries(guessed).some(([name, text]) =>
-      name.startsWith("SPRING_") || (text.includes("HOST}") && read.includes(name))
+      isOfFramework(name) || (text.includes("HOST}") && read.includes(name))
     );
     if (!isRead) todos.push(unknownVariable(peer, Object.keys(guessed)));
   }

@@ -50,7 +50,7 @@ export const ENGINES: readonly Engine[] = [
     names: /(?:^|_)(?:PG|POSTGRES)/,
     drivers: withPythonDrivers(
       "postgresql",
-      /"(?:pg|pg-promise|postgres|postgresql)"|\b(?:lib\/pq|jackc\/pgx|org\.postgresql)|-postgres\b|driver\/postgres/,
+      /"(?:pg|pg-promise|postgres|postgresql)"|\b(?:lib\/pq|jackc\/pgx|org\.postgresql)|-postgres\b|jdbc-postgresql|\bpg_p?connect\(|["']pgsql:host|driver\/postgres/,
     ),
     login: ({ setting }) => {
       const user = setting("POSTGRES_USER", "POSTGRESQL_USERNAME") ?? "postgres";
@@ -70,7 +70,7 @@ export const ENGINES: readonly Engine[] = [
     names: /MYSQL|MARIADB/,
     drivers: withPythonDrivers(
       "mysql",
-      /"(?:mysql2?|mariadb)"|\b(?:go-sql-driver\/mysql|mysql-connector|mariadb-java)/i,
+      /"(?:mysql2?|mariadb)"|\b(?:go-sql-driver\/mysql|mysql-connector|mariadb-java|jdbc-(?:mysql|mariadb)|mysqli(?:_connect)?\()|["']mysql:host/i,
     ),
     login: ({ setting }, wanted) => {
       const either = (name: string): string | undefined => setting(`MARIADB_${name}`, `MYSQL_${name}`);

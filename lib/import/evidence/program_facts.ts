@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CellError, tolerating } from "../../base/mod.ts";
 import { type Placed, Variables } from "../compose/mod.ts";
-import { ENV_FILES, javaBuildTexts } from "../languages/mod.ts";
+import { ENV_FILES, javaBuildTexts, readSources } from "../languages/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { type Engine, ENGINES } from "./engines.ts";
 
@@ -53,6 +53,8 @@ export function readProgramFacts(project: ProjectFolder, folders: readonly strin
     ...inFolders(["package.json"]).map((path) => ({ path, text: /"dependencies"\s*:[^}]*/.exec(textOf(path))?.[0] })),
     ...inFolders(PRISMA_FILES).map((path) => ({ path, text: /datasource[^}]*/.exec(textOf(path))?.[0] })),
     ...java,
+    // The drivers of PHP come with its interpreter, so only the code names them.
+    ...inFolders(["index.php", "public/index.php", "www/index.php"]).length > 0 ? readSources(project, /\.php$/) : [],
   ].map(({ path, text = "" }) => ({
     path,
     text: text.split("\n").filter((one) => !IGNORED_LINE.test(one)).join("\n"),
