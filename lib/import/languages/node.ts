@@ -144,7 +144,7 @@ function ownServer(npm: NpmProject, script: string, sources: readonly Source[], 
     disposable: when(npm.has("next"), ".next/cache/"),
     http: listens ? {} : undefined,
     todos: [
-      ...when(!line.includes("{port}"), ...fixedPortTodos(sources, LISTENS, "Number(process.env.PORT ?? 3000)")),
+      ...when(!line.includes("{port}"), ...fixedPortTodos(sources, LISTENS, "Number(process.env.PORT || 3000)")),
       ...when(DEVELOPMENT_SERVER.test(line), {
         text: "The command is a development server. Replace it with [cell.http] static, and the folder of the build.",
         isEssential: true,
