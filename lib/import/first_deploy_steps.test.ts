@@ -184,6 +184,11 @@ test.each<[string, Files, string[], string?]>([
   ["Quarkus has its own drivers", { "pom.xml": "quarkus-jdbc-postgresql", "src/main/java/A.java": "" }, [
     "cell add postgres",
   ]],
+  ["Go that needs a .env gets an empty one", { ...GO, "env.go": "if err := godotenv.Load(); err != nil {" }, [
+    "test -e .env || touch .env && exec .cell-build/bin/shop",
+  ]],
+  ["so does Rust", { "Cargo.toml": '[package]\nname = "shop"', "src/main.rs": "dotenvy::dotenv()?;" }, ["touch .env"]],
+  ["unless it ignores the error", { ...GO, "env.go": "_ = godotenv.Load()" }, ["!touch"]],
   ["a PHP site lies in www", { "www/index.php": "", "lib/a.php": "" }, ["-t www", "!must"]],
   ["its Dockerfile wins", { "www/index.php": "", Dockerfile: "FROM php\nCOPY www ." }, ["dockerfile:Dockerfile"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

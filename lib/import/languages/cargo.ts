@@ -2,8 +2,8 @@ import { basename, join } from "node:path";
 import { attempting } from "../../base/mod.ts";
 import { parseToml, type TomlTable, valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
-import { commandOf } from "./command_line.ts";
 import { embeddedAssets } from "./embedded_assets.ts";
+import { commandWithEnvFile } from "./needed_env_file.ts";
 import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, settingsOf } from "./sources.ts";
@@ -62,9 +62,10 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     ]],
     buildComment:
       "Cargo builds for this machine. Because of {platform}, a deploy refuses nodes that cannot run the result.",
-    command: line === undefined
-      ? [...when(isRocket, "env", "ROCKET_ADDRESS={host}", "ROCKET_PORT={port}"), program]
-      : commandOf(line),
+    ...commandWithEnvFile(
+      line ?? (isRocket ? `env ROCKET_ADDRESS={host} ROCKET_PORT={port} ${program}` : program),
+      sources,
+    ),
     files: [program],
     exclude: ["target", ...assets.exclude],
     data: writtenPaths(project, withSettings),

@@ -1,8 +1,9 @@
 import { basename, dirname, join } from "node:path";
 import { CellError, tolerating } from "../../base/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
-import { commandOf, mapSteps } from "./command_line.ts";
+import { mapSteps } from "./command_line.ts";
 import { embeddedAssets } from "./embedded_assets.ts";
+import { commandWithEnvFile } from "./needed_env_file.ts";
 import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, settingsOf, type Source } from "./sources.ts";
@@ -66,7 +67,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
       `${BINARIES}/`,
       target,
     ]],
-    command: commandOf(line),
+    ...commandWithEnvFile(line, sources),
     files: [BINARIES],
     exclude: [...new Set([...["vendor", "node_modules"].filter((name) => project.hasFolder(name)), ...assets.exclude])],
     data: writtenPaths(project, withSettings),
