@@ -14,6 +14,7 @@ const FOR_DEVELOPMENT = {
 };
 const PNPM = { "package.json": { scripts: { start: "node a.js" }, dependencies: { a: "1" } }, "pnpm-lock.yaml": "" };
 const NEST = { "package.json": { scripts: { start: "nest start", build: "nest build" } }, "drizzle.config.ts": "" };
+const SQLX = { "Cargo.toml": '[package]\nname = "shop"', "src/main.rs": 'SqlitePool::connect(a); sqlx::query!("")' };
 const SUBCOMMAND = 'cobra.Command{\nUse: "serve",\n}\ncmd.Flags().IntP("port", "p", 80, "")\nhttp.ListenAndServe(a)';
 const README = "```\ndocker run -p 5432:5432 -v a:/pg postgres\n```\n```sh\ndocker run -p 80:8088 \\\n" +
   "  -e DB=/data/a.db -e KEY=hidden -v ./a:/data -v a.ini:/etc/a.ini -v b:/b:ro ann/shop:1\n```";
@@ -189,6 +190,8 @@ test.each<[string, Files, string[], string?]>([
   ]],
   ["so does Rust", { "Cargo.toml": '[package]\nname = "shop"', "src/main.rs": "dotenvy::dotenv()?;" }, ["touch .env"]],
   ["unless it ignores the error", { ...GO, "env.go": "_ = godotenv.Load()" }, ["!touch"]],
+  ["sqlx needs a database to compile, and creates no file", SQLX, ["sqlx database setup", "?mode=rwc"]],
+  ["unless the project has seen to that", { ...SQLX, ".sqlx/a.json": "", "src/a.rs": "create_if_missing" }, ["!must"]],
   ["a PHP site lies in www", { "www/index.php": "", "lib/a.php": "" }, ["-t www", "!must"]],
   ["its Dockerfile wins", { "www/index.php": "", Dockerfile: "FROM php\nCOPY www ." }, ["dockerfile:Dockerfile"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

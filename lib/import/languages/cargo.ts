@@ -7,6 +7,7 @@ import { commandWithEnvFile } from "./needed_env_file.ts";
 import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, settingsOf } from "./sources.ts";
+import { sqlxTodos } from "./sqlx.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const WEB_CRATE = /^(?:\[dependencies\.)?(?:axum|actix-web|rocket|warp|hyper|poem|salvo|tide|tiny_http|loco-rs)\b/m;
@@ -76,6 +77,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
         ...portTodos(sources, LISTENS, 'format!("127.0.0.1:{}", std::env::var("PORT").unwrap())', FIXED_PORT),
       ),
       ...outsideDataTodos(withSettings),
+      ...sqlxTodos(project, sources),
       ...when(given === undefined && others.length > 0, {
         text: `Only ${main.name} is deployed, and none of ${
           others.join(", ")
