@@ -182,6 +182,9 @@ test.each<[string, Files, string[], string?]>([
     "must db.php The program needs MariaDB",
   ]],
   ["also through PDO", { "index.php": 'new PDO("pgsql:host=localhost")' }, ["cell add postgres"]],
+  ["but not if it also knows SQLite", { "index.php": 'new PDO($far ? "mysql:host=a" : "sqlite:$file")' }, [
+    "!cell add",
+  ]],
   ["Quarkus has its own drivers", { "pom.xml": "quarkus-jdbc-postgresql", "src/main/java/A.java": "" }, [
     "cell add postgres",
   ]],

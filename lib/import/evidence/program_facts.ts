@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { CellError, tolerating } from "../../base/mod.ts";
 import { type Placed, Variables } from "../compose/mod.ts";
-import { ENV_FILES, javaBuildTexts, readSources } from "../languages/mod.ts";
+import { ENV_FILES, javaBuildTexts, readSources, type Source } from "../languages/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { type Engine, ENGINES } from "./engines.ts";
 
@@ -15,6 +15,7 @@ const EXAMPLE_FILES = [
   ".example.env",
 ];
 const DEPENDENCY_FILES = ["requirements.txt", "pyproject.toml", "Pipfile", "go.mod", "Cargo.toml"];
+const PHP_ENTRIES = ["index.php", "public/index.php", "www/index.php"];
 const PRISMA_FILES = ["prisma/schema.prisma", "src/prisma/schema.prisma"];
 /** Matches the databases that need no server. */
 const EMBEDDED = /sqlite|libsql|h2database|hsqldb/i;
@@ -53,8 +54,7 @@ export function readProgramFacts(project: ProjectFolder, folders: readonly strin
     ...inFolders(["package.json"]).map((path) => ({ path, text: /"dependencies"\s*:[^}]*/.exec(textOf(path))?.[0] })),
     ...inFolders(PRISMA_FILES).map((path) => ({ path, text: /datasource[^}]*/.exec(textOf(path))?.[0] })),
     ...java,
-    // The drivers of PHP come with its interpreter, so only the code names them.
-    ...inFolders(["index.php", "public/index.php", "www/index.php"]).length > 0 ? readSources(project, /\.php$/) : [],
+    ...inFolders(PHP_ENTRIES).length > 0 ? phpSources(project) : [],
   ].map(({ path, text = "" }) => ({
     path,
     text: text.split("\n").filter((one) => !IGNORED_LINE.test(one)).join("\n"),
@@ -75,4 +75,10 @@ export function readProgramFacts(project: ProjectFolder, folders: readonly strin
       ? project.list("src/main/resources").flatMap((name) => /^application-(\w+)\./.exec(name)?.[1] ?? [])
       : undefined,
   };
+}
+
+/** The drivers of PHP come with its interpreter, so only the code names them. A site that knows SQLite needs no server. */
+function phpSources(project: ProjectFolder): Source[] {
+  const sources = readSources(project, /\.php$/);
+  return sources.some(({ text }) => EMBEDDED.test(text)) ? [] : sources;
 }
