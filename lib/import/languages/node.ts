@@ -3,6 +3,7 @@ import { type NodeMigration, nodeMigration } from "../migrations/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
 import { commandOf, mapSteps } from "./command_line.ts";
 import { withAssignedAddress } from "./listen_address.ts";
+import { nestOutput } from "./nest_output.ts";
 import { FRAMEWORKS, outputFolder, STOCK_SERVER } from "./node_frameworks.ts";
 import { NpmProject } from "./npm_project.ts";
 import { outsideDataTodos } from "./outside_data.ts";
@@ -14,6 +15,8 @@ import { writtenPaths } from "./written_paths.ts";
 const LISTENS = /\.listen\(|\bserve\(|\bcreateServer\(|\bnew Hono\b|\bHapi\.server\(/;
 const WEB_PACKAGES = ["express", "fastify", "koa", "next", "nuxt", "astro", "vite", "serve", "@adonisjs/core"];
 const BUILT_FOLDER = /(?<=[ =](?:\.\/)?)(?:[\w-]+\/)*?(?:dist|build|out|lib|\.output)(?=\/| |$)/g;
+/** Matches the option with which a tool such as Tailwind or esbuild is told a path in the project to write. */
+const OUTPUT_OPTION = / (?:-o|--out(?:put|file|dir|-dir))[= ](?:\.\/)?(\w[\w.-]*(?:\/\w[\w.-]*)*)\/?(?= |$)/g;
 /** A server has no `.env`, and its files do not change. */
 const DEVELOPMENT_OPTIONS = / --env-file[= ]\S+| --watch(?= |$)| --hot\b|(?<=^tsx) watch\b/g;
 const DEVELOPMENT_SERVER = /^(?:(?:ng|webpack|vue-cli-service) serve|gatsby develop|docusaurus start|parcel|vite)\b/;
@@ -56,6 +59,12 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
         found.command && !found.entry,
         ...versionTodos(project, "node", { at: "package.json", version: npm.nodeVersions }),
       ),
+      ...when(npm.lacksApprovals && found.build !== undefined && found.build.length > 0, {
+        text: "From version 11, pnpm fails until you have said which dependencies may run their build scripts:",
+        lines: ["pnpm install", "pnpm approve-builds"],
+        at: "pnpm-lock.yaml",
+        isEssential: true,
+      }),
       ...when(found.command && npm.hasOldPnpm, {
         text:
           "This pnpm installs native addons only for this machine. For other platforms, import with pnpm 10.14 or later.",
@@ -106,16 +115,17 @@ function entryLine({ project, main, manager, scripts }: NpmProject): string {
 }
 
 function ownServer(npm: NpmProject, script: string, sources: readonly Source[], migration = ""): Recipe {
+  const ofNest = npm.expanded("npm run build").includes("nest build") ? nestOutput(npm.project) : undefined;
   const line = mapSteps(
     script,
     (step) =>
       step.replace(/^nodemon\b.* (\S+\.[cm]?js)$/, "node $1").replace(/^nest start.*/, "node dist/main")
-        .replace(DEVELOPMENT_OPTIONS, ""),
+        .replace(/(?<= (?:\.\/)?)dist(?=\/main\b)/, ofNest ?? "dist").replace(DEVELOPMENT_OPTIONS, ""),
   );
   const files = npm.ownBuild().length === 0 ? [] : builtFolders(npm, line);
   // Compiled code finds its neighbours in the output folder.
   const running = sources.map(({ path, text }) => ({
-    path: path.replace(/^src(?=\/.*\.ts$)/, files[0] ?? "src"),
+    path: path.replace(/^src(?=\/.*\.ts$)/, ofNest ?? files[0] ?? "src"),
     text,
   }));
   const listens = line.includes("{port}") || WEB_PACKAGES.some((name) => npm.has(name)) ||
@@ -134,7 +144,7 @@ function ownServer(npm: NpmProject, script: string, sources: readonly Source[], 
     disposable: when(npm.has("next"), ".next/cache/"),
     http: listens ? {} : undefined,
     todos: [
-      ...when(!line.includes("{port}"), ...fixedPortTodos(sources, LISTENS, "Number(process.env.PORT ?? 3000)")),
+      ...when(!line.includes("{port}"), ...fixedPortTodos(sources, LISTENS, "Number(process.env.PORT || 3000)")),
       ...when(DEVELOPMENT_SERVER.test(line), {
         text: "The command is a development server. Replace it with [cell.http] static, and the folder of the build.",
         isEssential: true,
@@ -160,6 +170,7 @@ function builtFolders(npm: NpmProject, line: string): string[] {
     ...when(hasPage, outputFolder(npm.config("vite"), "outDir", "dist")),
     ...when(/\b(?:react-router|react-scripts|remix) (?:vite:)?build/.test(build) || npm.has("@sveltejs/kit"), "build"),
     ...when(build.includes("next build"), ".next"),
+    ...[...build.matchAll(OUTPUT_OPTION)].map(([, path]) => path!),
     ...project.list(".").filter((name) => build.split(/[ =/]/).includes(name) && project.hasFile(`${name}/index.html`))
       .filter((name) => project.hasFile(`${name}/package.json`)).map((name) => `${name}/dist`),
     ...["dist", "build", "client/build", "frontend/build"].filter((name) =>
