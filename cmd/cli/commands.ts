@@ -226,6 +226,13 @@ const SERVICES: readonly Row[] = [
     load: () => import("../events/events.ts"),
   },
   {
+    usage: "runs SERVICE [KEY]",
+    summary: "show, retry and cancel the runs of workflows",
+    operands: ["service", "word"],
+    remote: "server",
+    load: () => import("../runs/runs.ts"),
+  },
+  {
     usage: "wait CONDITION",
     summary: "block until a service or a cluster is ready",
     operands: ["action"],

@@ -1,8 +1,9 @@
-import { holdsWithin, Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { answerWithin, holdsWithin, Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { buildHere, buildVariables, readBuild } from "../../lib/project/build/mod.ts";
 import {
   type BuiltPackage,
   type FoundImage,
+  packageManifest,
   programSettings,
   type ServiceIdentity,
   serviceSource,
@@ -22,6 +23,7 @@ import { type DevVariables, devVariables } from "./dev_variables.ts";
 import { MigrationId } from "./migration_id.ts";
 import { ServiceInputs } from "./service_inputs.ts";
 import { generateSecret } from "./dev_secrets.ts";
+import { misfitLine } from "../../lib/deploy/consequences/mod.ts";
 import { deployedImports } from "../../lib/deploy/packages/mod.ts";
 import { handlerIncompatibilities } from "../../lib/service/mod.ts";
 import { type Problem, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
@@ -156,6 +158,8 @@ export class DevService {
         enter("failed");
         return log.say(name, `waiting for ${this.#lateJob}`);
       }
+      await this.#acceptUnfitRuns(built);
+      if (attempt !== this.#attempts) return;
       const { action } = await agent.deploy({
         service: name,
         package: built.sha256,
@@ -179,6 +183,19 @@ export class DevService {
       // Print only the first line of the agent's message, since the rest repeats the log.
       log.error(name, hasStarted ? toCellError(error).message.split("\n")[0] : error);
       log.say(name, "waiting for a change");
+    }
+  }
+
+  /** A save is never refused: the unfinished runs go on without the steps that it has renamed or removed. */
+  async #acceptUnfitRuns({ service, sha256 }: BuiltPackage): Promise<void> {
+    const { agent, log } = this.context;
+    const workflows = packageManifest(sha256).keyed?.workflows;
+    if (workflows === undefined) return;
+    // No release may run yet, or the last save may have broken it.
+    const accepting = agent.acceptRunMisfits(service, JSON.stringify(workflows)).catch(() => []);
+    for (const misfit of await answerWithin(accepting, WAIT_MS_MAX.later) ?? []) {
+      const advice = "cell deploy would refuse this";
+      log.say(service, `${stderrStyle().yellow("warning:")} ${misfitLine(service, misfit)}; ${advice}`);
     }
   }
 

@@ -9,6 +9,7 @@ const COMMANDS: readonly string[] = [
   "wait",
   "describe",
   "events",
+  "runs",
   "publish",
   "status",
   "dashboard",

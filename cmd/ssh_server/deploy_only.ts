@@ -37,7 +37,8 @@ const QUERIES: readonly AgentMethod[] = [
 // deno-fmt-ignore
 const CHANGES = [
   "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
-  "undoRelease", "remove", "setSecrets", "setWaitingApp", "attributeRelease", "retainSecrets",
+  "undoRelease", "remove", "setSecrets", "setWaitingApp", "attributeRelease", "retainSecrets", "runMisfits",
+  "acceptRunMisfits",
 ] as const satisfies readonly AgentMethod[];
 
 /**

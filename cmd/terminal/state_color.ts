@@ -1,6 +1,6 @@
 import type { Style } from "./color.ts";
 
-/** The colour of each state of services, processes and nodes. */
+/** The colour of each state of services, processes, nodes and runs. */
 const COLORS = {
   up: "green",
   alive: "green",
@@ -13,6 +13,9 @@ const COLORS = {
   "crash-looping": "red",
   failed: "red",
   waiting: "yellow",
+  running: "cyan",
+  done: "green",
+  cancelled: "dim",
   standby: "dim",
   idle: "dim",
   stopped: "dim",

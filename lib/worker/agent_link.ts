@@ -6,6 +6,7 @@ import {
   PROCESS_SCHEMA,
   type Registration,
   type RegistrationAnswer,
+  type RunSummary,
   type Sampling,
 } from "../service/agent_api/mod.ts";
 import { assert, CellError, type Code, holdsWithin, MINUTE, MS, SECOND, toCellError } from "../base/mod.ts";
@@ -112,6 +113,12 @@ export class AgentLink {
   async mayFinish(): Promise<boolean> {
     const client = await this.#connect();
     return await client?.call("mayFinish", [this.worker.instance, process.pid]).catch(() => false) === true;
+  }
+
+  /** See `RunReportApi.reportLastRuns`. Does nothing if the agent is absent. */
+  async reportLastRuns(summary: RunSummary): Promise<void> {
+    const client = await this.#connect();
+    await client?.call("reportLastRuns", [this.worker.instance, summary]).catch(() => {});
   }
 
   close(): void {

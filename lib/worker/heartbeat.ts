@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
-import { toCellError } from "../base/mod.ts";
+import { orElse, toCellError } from "../base/mod.ts";
 import { home } from "../host/home/mod.ts";
 import type { LogFile } from "../host/logs/mod.ts";
 import type { Handler } from "../rpc/mod.ts";
+import type { RunSummary } from "../service/agent_api/mod.ts";
 import { canaryLink, type RunningService } from "../service/mod.ts";
 import { AgentLink } from "./agent_link.ts";
 import { LoadMeter } from "./heartbeat_load_meter.ts";
@@ -44,6 +45,12 @@ export class Heartbeat {
     void this.#report(0);
   }
 
+  /** Tells the agent when the drained service has to run again. Without that, the agent starts it again at once. */
+  async reportLastRuns(): Promise<void> {
+    const summary = this.#runSummary();
+    if (summary !== undefined) await this.#agent.reportLastRuns(summary);
+  }
+
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#timer);
@@ -59,7 +66,10 @@ export class Heartbeat {
     this.#schedule();
     this.#lateMsMax = Math.max(this.#lateMsMax, lateMs);
     if (this.#agent.isReporting) return;
-    const load = this.#meter.measure(this.service.stats(), this.#lateMsMax);
+    const stats = this.service.stats();
+    // A run that executes counts as a call, so that the agent does not stop the instance as idle.
+    const inFlight = stats.inFlight + (this.#runSummary()?.running ?? 0);
+    const load = this.#meter.measure({ ...stats, inFlight }, this.#lateMsMax);
     this.#lateMsMax = 0;
     if (isIdleGcDue(++this.#beats, load)) Bun.gc(true);
     const { heartbeatMs } = this.#agent;
@@ -69,6 +79,11 @@ export class Heartbeat {
     if (problem === undefined || this.#isStopped || problem.message === this.#told) return;
     this.#told = problem.message;
     this.log.line("system", `reporting to the nucleus: ${problem.message}`);
+  }
+
+  /** Undefined also if the journal cannot be read, which must not end the heartbeats. */
+  #runSummary(): RunSummary | undefined {
+    return orElse(() => this.service.runSummary?.(), undefined);
   }
 
   /** Starts, changes or ends the reports for the autoscaler, as the agent has asked. */

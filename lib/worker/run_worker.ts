@@ -144,6 +144,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const heartbeat = new Heartbeat(service, worker, log, handlers);
   await service.stopped;
   await gate?.drain();
+  await heartbeat.reportLastRuns();
   heartbeat.stop();
   children.unref();
   await endProcess(service.drainTimeoutMs, note);

@@ -13,6 +13,7 @@ import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../
 import { NodeImages } from "../images/mod.ts";
 import { CallAdapter, HostAdapter, LendAdapter } from "../open_network/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
+import { RunsService, RunWatch } from "../runs/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
 import type { StateStore } from "../../state/mod.ts";
@@ -62,6 +63,7 @@ export class AgentParts {
   readonly workers: NodeWorkers;
   readonly roleRenewal: RoleRenewal;
   readonly history: HistoryRecorder;
+  readonly runs: RunWatch;
   /** The objects that handle the agent's RPC methods. */
   readonly handlers: readonly object[];
   readonly #restored: RestoredNode;
@@ -72,6 +74,7 @@ export class AgentParts {
     const heldBack = heldBackOf(store.services(), inherited.workers.map(({ id }) => id.service));
     const images = this.images = this.#createImages();
     const local = this.services = this.#createServices(heldBack);
+    this.runs = new RunWatch(local.supervisor);
     const node = new AgentService(local, agent);
     const cluster = this.cluster = this.#createCluster();
     const { fleet, leases } = this.kept = new FleetWiring({
@@ -170,6 +173,7 @@ export class AgentParts {
         this.openHost.onChanged(service);
       },
       onEvent: (service) => this.kept.fleet.requestReconcile(service),
+      onExit: ({ service }, pid) => this.runs.onExit(service, pid),
       onCrash: (id, release, reason) => this.history.recordFault(crashEntry(id, release, reason, this.kept.leases)),
       onAborted: (service, release, failure) => this.history.recordFault(undoneEntry(service, release, failure)),
       onApplied: () => this.events.scheduleRefresh(),
@@ -232,6 +236,13 @@ export class AgentParts {
       new ServiceTrustService(supervisor, cluster, settings.id),
       new SyncService(supervisor, (service, fence) => supervisor.syncs.track(service, leases.sync(service, fence))),
       new ExecService(supervisor.tasks, supervisor.deployed, log),
+      this.runs,
+      new RunsService({
+        supervisor,
+        nodeId: settings.id,
+        kept: (service) => this.kept.statusOf(service),
+        record: (change) => this.history.recordChange(change),
+      }),
       new AuthorityService(cluster),
       this.history,
       new ReachRpcHandler(this.bridges),

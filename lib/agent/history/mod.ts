@@ -15,4 +15,4 @@
  */
 export { crashEntry, undoneEntry } from "./failures.ts";
 export { HistoryRecorder } from "./recorder.ts";
-export { recordingRequests } from "./requests.ts";
+export { type Change, recordingRequests } from "./requests.ts";

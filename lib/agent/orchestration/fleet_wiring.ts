@@ -94,6 +94,7 @@ export class FleetWiring {
   readonly #standIns: StandInSockets;
   readonly #monitor: SpeciesMonitor;
   readonly #species: SpeciesService;
+  #service!: FleetService;
 
   constructor(private readonly options: FleetWiringOptions) {
     const { local, cluster, settings, heldBack, log } = options;
@@ -176,11 +177,16 @@ export class FleetWiring {
     });
   }
 
+  /** See `FleetApi.kept`. */
+  statusOf(service: string): ReturnType<FleetService["kept"]> {
+    return this.#service.kept(service);
+  }
+
   #createHandlers(deploys: DeployChecks, merger: SecretMerger): object[] {
     const { fleet, editor, failover, options: { local, node, cluster, heldBack } } = this;
     const { deployed } = local.supervisor;
     const isHere = (name: string): boolean => deployed.get(name) !== undefined;
-    const service = new FleetService({
+    const service = this.#service = new FleetService({
       merger,
       fleet: this.#driver,
       editor,

@@ -81,11 +81,17 @@ export function previewOf(
   const isShown = ({ key }: DeployChange): boolean => key !== "instances" || after.cluster === undefined;
   const preview = { service, isNew: before === undefined, changes: changes.filter(isShown), warnings };
   const role = roleOf(after.package);
-  if (role === undefined) return preview;
+  if (role === undefined) return { ...preview, ...before && nextWorkflowsOf(before.package, after.package) };
   // An unset variable may be on by default.
   const rankOf = (value = ""): number => [false, undefined, true].indexOf(parseBoolean(value.trim()));
   const names = before === undefined ? [] : [...variablesOf({ ...before.env, ...after.env }).keys()];
   return { ...preview, role, turnsOff: names.filter((name) => rankOf(after.env[name]) < rankOf(before?.env[name])) };
+}
+
+function nextWorkflowsOf(before: string, after: string): Pick<DeployPreview, "nextWorkflows"> {
+  const workflowsOf = (sha256: string) => orElse(() => packageManifest(sha256), undefined)?.keyed?.workflows;
+  if (before === after || workflowsOf(before) === undefined) return {};
+  return { nextWorkflows: JSON.stringify(workflowsOf(after) ?? {}) };
 }
 
 function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): DeployChange[] {

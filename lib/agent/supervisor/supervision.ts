@@ -38,6 +38,8 @@ export interface SupervisorOptions extends ScalingOptions {
   onReloaded(service: string): void;
   /** Called after an event concerning an instance of the service. */
   onEvent?(service: string): void;
+  /** Called after a worker has exited, for whatever reason. */
+  onExit?(id: InstanceId, pid: number): void;
   /** Called after an instance has ended unasked. */
   onCrash?(id: InstanceId, release: StoredRelease, reason: string): void;
   /** Called after a release has failed its trial. */

@@ -365,6 +365,7 @@ export class Supervisor implements Supervision {
     this.attempt(`freeing the files of ${id.service}`, () => this.roots.release(id));
     this.attempt("the end of a worker", () => reportExit(this, id, pid, status, upMs));
     this.attempt(`removing old files of ${id.service}`, () => this.roots.onEnded(id.service));
+    this.attempt(`setting the alarm of ${id.service}`, () => this.options.onExit?.(id, pid));
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();
   }

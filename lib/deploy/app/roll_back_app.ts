@@ -1,8 +1,8 @@
 import { CellError, nameList } from "../../base/mod.ts";
-import type { AppMember } from "../../service/agent_api/mod.ts";
-import { brokenCallers, lossWarnings, rollbackOpenings } from "../consequences/mod.ts";
+import type { AppMember, DeployPreview } from "../../service/agent_api/mod.ts";
+import { acceptUnfitRuns, brokenCallers, lossWarnings, rollbackOpenings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { confirmIfHarmful, type ConfirmRollback } from "../rollout/mod.ts";
+import { confirmIfHarmful, type ConfirmRollback, runConsequences } from "../rollout/mod.ts";
 import { type AppLock, lockApp } from "./app_lock.ts";
 import { membersOf } from "./app_scope.ts";
 import { restoreSteps } from "./restore_steps.ts";
@@ -14,6 +14,8 @@ export interface RollbackPlan extends AsyncDisposable {
   readonly changed: readonly AppMember[];
   /** The services that the deploy has removed. They do not come back. */
   readonly removed: readonly string[];
+  /** The previews of the services whose unfinished runs do not fit their earlier release. */
+  readonly withUnfitRuns: readonly DeployPreview[];
   /** Undefined in a dry run. */
   readonly lock: AppLock | undefined;
 }
@@ -45,26 +47,30 @@ export async function planRollback(
   const changed = last.filter(({ isKept }) => isKept);
   const isFirst = members.every((one) => !one.isKept || (changed.includes(one) && one.releaseBefore === null));
   if (isFirst || changed.length === 0) throw refusal(app, "there is no earlier deploy to go back to");
+  const withUnfitRuns: DeployPreview[] = [];
   for (const { service, releaseBefore } of changed) {
     if (releaseBefore === null) continue;
     // This throws for a release that the cluster no longer has, before any service is rolled back.
     const preview = await agent.previewRollback(service, releaseBefore);
-    const broken = await brokenCallers(context, preview, members.map((one) => one.service));
+    const ofRuns = await runConsequences(context, preview);
+    if (ofRuns.length > 0) withUnfitRuns.push(preview);
+    const broken = [...await brokenCallers(context, preview, members.map((one) => one.service)), ...ofRuns];
     if (isDryRun) {
       report(context, "preview-warning", service, [...rollbackOpenings(preview), ...broken, ...preview.warnings ?? []]);
     } else await confirmIfHarmful(preview, confirm, broken);
     report(context, "settings-lost", service, lossWarnings(preview, undefined));
   }
   const owned = held.move();
-  return { app, changed, removed, lock, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+  return { app, changed, removed, withUnfitRuns, lock, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
 /** Restores the services, except in a dry run. Returns the failure messages by service. A second run changes nothing. */
 export async function executeRollback(
   context: Context,
-  { app, changed, lock }: RollbackPlan,
+  { app, changed, withUnfitRuns, lock }: RollbackPlan,
 ): Promise<Map<string, string>> {
   if (lock === undefined) return new Map();
+  for (const preview of withUnfitRuns) await acceptUnfitRuns(context, preview);
   await context.agent.finishAppDeploy(app, []);
   return await restoreSteps(context, lock, changed.map((member) => ({ ...member, isPending: false })));
 }

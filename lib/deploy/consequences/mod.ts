@@ -20,3 +20,4 @@ export { reportIfUnvisited } from "./unvisited_trial.ts";
 export { reportLastingMigration } from "./lasting_migration.ts";
 export { ownerWarning, reportOnSiteOfStayUp, reportOnStayUp } from "./stay_up_notes.ts";
 export { nodeVariableWarnings } from "./node_variables.ts";
+export { acceptUnfitRuns, misfitLine, unfitRuns } from "./unfit_runs.ts";

@@ -1,9 +1,10 @@
 import { assertCapsidPaths, claimedHosts, programSettings } from "../../package/mod.ts";
 import { nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn } from "../app/mod.ts";
+import { unfitRuns } from "../consequences/mod.ts";
 import { discardedFiles, replacesContainer } from "../verification/mod.ts";
 import { type Context, report, type Target } from "../model/mod.ts";
-import { assertImagesKept, checkNativeCode, sizeOf } from "../packages/mod.ts";
+import { assertImagesKept, breakingError, checkNativeCode, sizeOf } from "../packages/mod.ts";
 import { findService } from "../rollout/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
@@ -68,6 +69,7 @@ const CHECKS: readonly Check[] = [
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.
   { run: checkEvents, alone: ["built"], inApp: ["previewed"] },
+  { run: checkRuns, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkBuildVariables, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkSharedEvents, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkSandboxPaths, alone: ["built"], inApp: [] },
@@ -108,6 +110,23 @@ async function checkStopped(context: Context, { services, options }: Draft): Pro
     if (action !== "update") continue;
     const { isStopped } = kept ?? await findService(agent, service) ?? {};
     if (isStopped) report(context, "starts-stopped", service, `${service} is stopped, and this deploy starts it`);
+  }
+}
+
+/** Refuses a release that lacks a step which unfinished runs have stored, or only warns with `force`. */
+async function checkRuns(context: Context, { services, options }: Draft): Promise<void> {
+  for (const { preview } of services) {
+    const { service } = preview;
+    const lines = await unfitRuns(context, preview);
+    if (options.force) report(context, "runs-forced", service, lines);
+    else if (lines.length > 0) {
+      throw breakingError([
+        `this release of ${service} would break unfinished runs. Nothing was changed`,
+        ...lines.map((line) => `  ${line}`),
+        `Keep those names and types, let the runs end, or cancel them with cell runs ${service} KEY --cancel. ` +
+        "With --force they go on without those steps, so a renamed step runs again",
+      ].join("\n"));
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 import type { DeployPreview } from "../../service/agent_api/mod.ts";
-import { rollbackOpenings } from "../consequences/mod.ts";
+import { rollbackOpenings, unfitRuns } from "../consequences/mod.ts";
+import type { Context } from "../model/mod.ts";
 
 /** Shows what a rollback would open or break, and throws unless the user agrees. */
 export type ConfirmRollback = (consequences: string) => Promise<void>;
@@ -15,4 +16,12 @@ export async function confirmIfHarmful(
 ): Promise<void> {
   const lines = [...rollbackOpenings(preview), ...consequences];
   if (lines.length > 0) await confirm(lines.map((line) => `${line}.`).join("\n"));
+}
+
+/** The consequences of a rollback for the unfinished runs of workflows. */
+export async function runConsequences(context: Context, preview: DeployPreview): Promise<string[]> {
+  const lines = await unfitRuns(context, preview);
+  const outcome = "Those runs go on without what the earlier release lacks, so a renamed step runs again. " +
+    `To avoid that, let them end, or cancel them with cell runs ${preview.service} KEY --cancel`;
+  return lines.length === 0 ? [] : [...lines, outcome];
 }

@@ -1,9 +1,9 @@
 import { CellError } from "../../base/mod.ts";
 import type { DeployPreview, KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import { brokenCallers, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
+import { acceptUnfitRuns, brokenCallers, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { confirmIfHarmful, type ConfirmRollback } from "./confirm_rollback.ts";
+import { confirmIfHarmful, type ConfirmRollback, runConsequences } from "./confirm_rollback.ts";
 import { attribute } from "./release_author.ts";
 
 /** A rollback that the agent has accepted. */
@@ -36,8 +36,12 @@ export async function beginRollback(
   const parties = on === undefined ? await knownParties(context) : [];
   // A rollback is an emergency, so it continues even if the preview fails.
   const preview = await agent.previewRollback(service, to).catch(() => undefined);
-  if (preview !== undefined) assertKeepsGuards(preview, roles);
-  if (preview !== undefined) await confirmIfHarmful(preview, confirm, await brokenCallers(context, preview, [service]));
+  if (preview !== undefined) {
+    assertKeepsGuards(preview, roles);
+    const ofRuns = await runConsequences(context, preview);
+    await confirmIfHarmful(preview, confirm, [...await brokenCallers(context, preview, [service]), ...ofRuns]);
+    if (ofRuns.length > 0) await acceptUnfitRuns(context, preview);
+  }
   const answer = await agent.rollback(service, to);
   await attribute(context, answer);
   if (preview === undefined) report(context, "no-preview", service, "the agent cannot say what this rollback removes");

@@ -2,6 +2,7 @@ import { toCellError } from "../../base/mod.ts";
 import { beforeReleaseOf, dataSettings, hostFoldersOf, packageManifest } from "../../package/mod.ts";
 import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
 import {
+  acceptUnfitRuns,
   fewNodesWarnings,
   noteMissingBackup,
   reportIfUnvisited,
@@ -69,6 +70,7 @@ async function rollOut(
     });
   }
   const author = await authorOf(release.source);
+  if (options.force) await acceptUnfitRuns(context, preview);
   const answer = { ...await submit(context, release, options), changes: preview.changes };
   await attribute(context, answer, author);
   context.emit({ kind: "accepted", answer, request: options });

@@ -281,7 +281,9 @@ export class ServiceReconciler {
       hasCopies,
       observeMs: release === plan.trial ? observeMsOf(plan) : 0,
       replicas,
-      minReplicas: minReplicas === undefined || isLeased ? undefined : Math.max(part(minReplicas), least),
+      minReplicas: minReplicas === undefined || (isLeased && minReplicas > 0)
+        ? undefined
+        : Math.max(part(minReplicas), least),
       maxReplicas: maxReplicas === undefined ? undefined : Math.max(part(maxReplicas), replicas, 1),
       idleMs,
       isStopped,

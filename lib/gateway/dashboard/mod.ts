@@ -17,6 +17,8 @@
  * (`lib/rpc/recording`). `span_collector.ts` keeps the latest ones of all nodes, and `build_traces.ts` joins those that
  * a token may see.
  *
+ * **Runs of workflows** are read from the selected service, through the agent (`serve_runs.ts`).
+ *
  * **The form makes ordinary calls.** `method_forms.ts` turns types into fields, and the page posts to `/SERVICE/METHOD`
  * like any client, so the gate and the access lists need no second implementation.
  *
@@ -26,6 +28,7 @@
  */
 export { serveDashboard } from "./serve_dashboard.ts";
 export { serveForms } from "./serve_forms.ts";
+export { serveRuns } from "./serve_runs.ts";
 export { serveTraces } from "./serve_traces.ts";
 export { buildOverview } from "./build_overview.ts";
 export type { ClusterFinding } from "./overview_types.ts";

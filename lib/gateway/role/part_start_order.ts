@@ -1,6 +1,6 @@
 import { serveCatalog } from "../catalog/mod.ts";
 import type { Gateway, GatewayPart, StartedPart } from "../context/mod.ts";
-import { serveDashboard, serveForms, serveTraces } from "../dashboard/mod.ts";
+import { serveDashboard, serveForms, serveRuns, serveTraces } from "../dashboard/mod.ts";
 import { serveHttp } from "../http/mod.ts";
 import { serveMetrics } from "../metrics/mod.ts";
 import { ClusterPoller } from "../poller/mod.ts";
@@ -19,6 +19,7 @@ function serveMonitoring(gateway: Gateway): StartedPart {
   const metrics = serveMetrics(gateway, poller);
   const dashboard = serveDashboard(gateway, poller);
   serveTraces(gateway, poller);
+  serveRuns(gateway);
   poller.begin();
   return { ...metrics, ...dashboard };
 }

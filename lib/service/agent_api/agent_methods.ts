@@ -24,6 +24,7 @@ import type { NotifyApi } from "./notify_api.ts";
 import type { OpenCallApi } from "./open_call_api.ts";
 import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
+import type { RunReportApi, RunsApi } from "./runs_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
 import type { GeneratedSecretsApi } from "./generated_secrets_api.ts";
@@ -63,5 +64,7 @@ export type AgentMethods =
   & DomainsApi
   & GatewayFeedApi
   & NotifyApi
+  & RunsApi
+  & RunReportApi
   & EventsApi
   & StoredEventsApi;

@@ -36,6 +36,8 @@ export interface DeployPreview {
   turnsOff?: string[];
   /** For a rollback, the earlier species, and the paths of its types that do not fit the present release's callers. */
   breaks?: { species: string; paths: string[] };
+  /** If other code replaces a release with workflows, the new `KeyedService.workflows` as JSON. See `RunsApi.runMisfits`. */
+  nextWorkflows?: string;
 }
 
 /** The settings that restrict a service: its access list and its sandbox. */

@@ -34,3 +34,4 @@ export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
 export * from "./service_owners.ts";
 export * from "./service_agent.ts";
+export { LISTED_RUNS_MAX, noWorkflowsError, WorkerRuns } from "./worker_runs.ts";

@@ -41,6 +41,8 @@ export const DEPLOY_RULES = {
   "password-missing": warning("Set the site's password with `cell secret set`."),
   "password-pending": warning("Wait for the roll-out: an undone release takes the password with it."),
   "port-warning": warning("Check `[cell.ports]` against the ports that the program opens."),
+  "runs-forced": warning("Check with `cell runs` that the runs end well without those steps."),
+  "runs-unchecked": warning("See `cell runs SERVICE --state failed` once the release runs."),
   "secrets-deleted": warning("Leave out `--prune` if you still need the secrets."),
   "type-problems-forced": warning("Repair the errors that `cell check` lists."),
   "used-service-unfit": warning("Correct `[cell] uses`, or deploy the service that it names."),

@@ -341,6 +341,13 @@ export const NODE_RULES = {
     advice:
       "`cell events dead` lists them with their errors. Repair the cause and run `cell events retry ID`, or give one up with `cell events drop ID`.",
   },
+  "runs-failed": {
+    severity: "warning",
+    fails: "cluster",
+    meaning: "Runs of a workflow have failed.",
+    advice:
+      "`cell runs SERVICE --state failed` lists them with their errors. Repair the cause and run `cell runs SERVICE --retry`, or give one up with `cell runs SERVICE KEY --cancel`.",
+  },
   "events-wait-for-node": {
     severity: "warning",
     isPerNode: true,

@@ -1,6 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { type Claim, dataDirectory, runDataDirectory } from "../../host/home/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
+import type { RunSummary } from "../agent_api/mod.ts";
 
 /** Something that lives as long as a service and has state of its own, such as the runs of its workflows. */
 export interface Companion {
@@ -27,6 +28,8 @@ export interface ServedHandler extends Handler {
 /** All companions of a service. */
 export interface Companions extends Pick<Companion, "stop"> {
   manage(request: string, args: unknown[]): unknown;
+  /** The answer to the request `runSummary`, also after `stop`; undefined without workflows. */
+  runSummary(): RunSummary | undefined;
 }
 
 /** Opens the companions that the handlers need. Returns undefined if there are none. */
@@ -45,6 +48,8 @@ export async function openCompanions(
       if (companion === undefined) throw new CellError("NOT_FOUND", `${service} does not know the request ${request}`);
       return companion.requests[request]!(...args as never[]);
     },
+    runSummary: () =>
+      companions.find(({ requests }) => "runSummary" in requests)?.requests["runSummary"]!() as RunSummary | undefined,
     stop: async (drained, graceMs) =>
       void await Promise.all([drained, ...companions.map((one) => one.stop(drained, graceMs))]),
   };

@@ -27,7 +27,7 @@ import { InstanceAdvertiser, localAgent, type NodeAgent } from "../network/mod.t
 import { adviser, type ServiceRouting } from "../client/mod.ts";
 import { isProxyMethod, type ProgramReport } from "../proxy_protocol/mod.ts";
 import { logUncaughtErrors } from "../process/mod.ts";
-import { DEV_VARIABLE } from "../agent_api/mod.ts";
+import { DEV_VARIABLE, type RunSummary } from "../agent_api/mod.ts";
 
 /** A service that this process serves. */
 export interface RunningService
@@ -48,6 +48,8 @@ export interface RunningService
    * @default graceMs `drainTimeoutMs`
    */
   drain(graceMs?: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
+  /** See `Companions.runSummary`. */
+  runSummary?(): RunSummary | undefined;
   /** Resolves when the service has stopped. */
   readonly stopped: Promise<void>;
   /** Set if the service stopped by itself because callers could no longer find it. */
@@ -179,6 +181,7 @@ export async function serve(
     takeCallsByNode: () => server.takeCallsByNode(),
     reconnectSocketClients: (why) => server.reconnectSocketClients(why),
     drain: (graceMs, mayGoOn) => life.drain(graceMs, mayGoOn),
+    ...companions && { runSummary: companions.runSummary },
     stopped: life.stopped,
     get inFlight() {
       return server.stats().inFlight;

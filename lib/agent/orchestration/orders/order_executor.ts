@@ -557,10 +557,13 @@ function inheritedSwap({ releases, swap }: StoredService, { release }: Order): S
 }
 
 /** Converts an order into local settings. They have no scaling rules, because the cluster scales its services. */
-function settingsOf({ replicas, minReplicas, maxReplicas, idleMs, isStopped }: Order): Omit<StoredSettings, "swap"> {
+function settingsOf(order: Order): Omit<StoredSettings, "swap"> {
+  const { replicas, minReplicas, maxReplicas, idleMs, isStopped, isLeased, release } = order;
+  // Any other exactly-one service may do work of its own, for which nothing would wake it.
+  const isKeyed = (): boolean => orElse(() => packageManifest(release.package), undefined)?.keyed !== undefined;
   return {
     replicas,
-    minReplicas: minReplicas ?? ALWAYS_ALL,
+    minReplicas: minReplicas === undefined || (isLeased && !isKeyed()) ? ALWAYS_ALL : minReplicas,
     maxReplicas,
     idleMs: idleMs ?? IDLE_MS_DEFAULT,
     rules: {},

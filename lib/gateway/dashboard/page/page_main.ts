@@ -8,6 +8,7 @@ import { withBatch } from "./log_view.ts";
 import type { PageState } from "./page_state.ts";
 import { CallPanel } from "./call_panel.ts";
 import { type PanelHost, requestWith } from "./gateway_request.ts";
+import { RunPanel } from "./run_panel.ts";
 import { TracePanel } from "./trace_panel.ts";
 import { pageView, type Panels } from "./page_view.ts";
 import { needsToken, summaryOf } from "./status_summary.ts";
@@ -47,7 +48,7 @@ let typing: ReturnType<typeof setTimeout> | undefined;
 
 function newPanels(): Panels {
   const host: PanelHost = { request: (url, init) => requestWith(token, url, init), draw };
-  return { call: new CallPanel(host), traces: new TracePanel(host) };
+  return { call: new CallPanel(host), traces: new TracePanel(host), runs: new RunPanel(host) };
 }
 
 function find<Found extends Element = HTMLElement>(selector: string): Found | null {
@@ -110,6 +111,7 @@ function connect(given?: string | null): void {
       panels.call.onOverview(overview);
       if (isFirst && panels.call.service === "") panels.call.onSelected(state.selected, overview);
       void panels.traces.refresh(state.selected);
+      panels.runs.refresh(state.selected);
       draw();
     },
     onOutage(outage) {
@@ -154,6 +156,7 @@ const BUTTONS: { readonly [id: string]: () => void } = {
   "all-troubles": () => void (state.showsAllTroubles = !state.showsAllTroubles),
   "call-stop": () => panels.call.stop(),
   "call-json": () => panels.call.toggleJson(),
+  "runs-wake": () => panels.runs.choose(),
   "call-trace"() {
     draw();
     find("#waterfall")!.focus();
@@ -168,6 +171,7 @@ const BUTTONS: { readonly [id: string]: () => void } = {
 addEventListener("click", ({ target }) => {
   const button = (target as Element).closest("button");
   if (button?.dataset["trace"] !== undefined) panels.traces.choose(button.dataset["trace"]);
+  if (button?.dataset["run"] !== undefined) panels.runs.choose(button.dataset["run"]);
   const card = document.getElementById(button?.dataset["card"] ?? "");
   card?.focus();
   card?.scrollIntoView();
@@ -196,6 +200,7 @@ addEventListener("hashchange", () => {
   state.selected = selectedByAddress();
   if (state.overview !== undefined) panels.call.onSelected(state.selected, state.overview);
   void panels.traces.refresh(state.selected);
+  panels.runs.refresh(state.selected);
   followLogs();
   draw();
   if (document.activeElement?.id !== "log-service") find("tr.details")?.scrollIntoView({ block: "nearest" });

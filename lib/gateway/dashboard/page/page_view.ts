@@ -1,5 +1,6 @@
 import type { Overview } from "../overview_types.ts";
 import type { CallPanel } from "./call_panel.ts";
+import type { RunPanel } from "./run_panel.ts";
 import type { TracePanel } from "./trace_panel.ts";
 import { callGraph } from "./call_graph.ts";
 import { heading } from "./card_parts.ts";
@@ -17,6 +18,7 @@ import { needsToken, statusSummary, tokenView } from "./status_summary.ts";
 export interface Panels {
   readonly call: CallPanel;
   readonly traces: TracePanel;
+  readonly runs: RunPanel;
 }
 
 /** The whole page. */
@@ -47,13 +49,14 @@ function topBar({ overview, hasToken }: PageState): Shape {
   );
 }
 
-function clusterView(state: PageState, overview: Overview, { call, traces }: Panels): Child {
+function clusterView(state: PageState, overview: Overview, { call, traces, runs }: Panels): Child {
   const { inventory, selected, pictureWidth } = state;
   const services = overview.services.filter((service) => !isFolded(service, selected));
   const names = new Set(services.map(({ name }) => name));
   const unfolded = { ...overview, services, calls: overview.calls.filter(({ to }) => names.has(to)) };
   const card = (id: string, ...content: Child[]): Shape => h("section", { key: id, id, class: "card" }, content);
   const nodes = h("div", { class: "regions" }, nodeDiagram(unfolded, inventory?.gauges ?? [], selected));
+  const ofRuns = runs.view(state.time);
   return [
     inventory && inventory.sites.length > 0 && card("sites", siteTable(state, inventory)),
     h(
@@ -68,6 +71,7 @@ function clusterView(state: PageState, overview: Overview, { call, traces }: Pan
       card("nodes", heading("Nodes", "one sign for each instance"), nodes),
     ),
     card("services", serviceTable(state, overview.services)),
+    ofRuns && card("runs", ofRuns),
     card("calls", heading("Calls", "median time in the called service"), callGraph(unfolded, selected, pictureWidth)),
     h("section", { key: "call", id: "call", class: "card", tabindex: -1 }, call.view(overview)),
     h("section", { key: "traces", id: "traces", class: "card", tabindex: -1 }, traces.view()),

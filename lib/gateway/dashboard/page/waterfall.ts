@@ -17,16 +17,7 @@ export function waterfall({ rows, isCut }: Trace): Child {
   const endMs = (interval: Interval | null): number => interval === null ? 0 : interval.offsetMs + interval.durationMs;
   const wholeMs = Math.max(0.001, ...rows.flatMap((row) => [endMs(row), endMs(row.work)]));
   const text = (ms: number): string => ms === 0 ? "0" : microsText(ms * 1000);
-  const bar = (name: string, { offsetMs, durationMs }: Interval): Shape => {
-    const width = Math.max(WIDTH_MIN, 100 * durationMs / wholeMs);
-    return h("rect", {
-      class: name,
-      x: `${Math.min(100 * offsetMs / wholeMs, 100 - width)}%`,
-      width: `${width}%`,
-      height: "100%",
-      rx: 2,
-    });
-  };
+  const bar = (name: string, interval: Interval): Shape => barView(name, interval, wholeMs);
   const step = (row: TraceRow): Shape => {
     const { depth, kind, code, work, waits } = row;
     const waitedMs = waits.reduce((sum, { durationMs }) => sum + durationMs, 0);
@@ -56,11 +47,7 @@ export function waterfall({ rows, isCut }: Trace): Child {
     );
   };
   return [
-    h(
-      "div",
-      { class: "step", "aria-hidden": "true" },
-      h("div", { class: "ticks note" }, [0, 0.5, 1].map((share) => h("span", {}, text(share * wholeMs)))),
-    ),
+    axisView(wholeMs, text),
     h("ul", {}, rows.map(step)),
     h(
       "p",
@@ -69,4 +56,25 @@ export function waterfall({ rows, isCut }: Trace): Child {
       "Solid: time in the service. Pale: the rest of its caller's wait. Dashed: waiting for an instance.",
     ),
   ];
+}
+
+/** Draws an interval on an axis of `wholeMs`. `name` is its class. */
+export function barView(name: string, { offsetMs, durationMs }: Interval, wholeMs: number): Shape {
+  const width = Math.max(WIDTH_MIN, 100 * durationMs / wholeMs);
+  return h("rect", {
+    class: name,
+    x: `${Math.min(100 * offsetMs / wholeMs, 100 - width)}%`,
+    width: `${width}%`,
+    height: "100%",
+    rx: 2,
+  });
+}
+
+/** Draws the time axis above the bars. */
+export function axisView(wholeMs: number, text: (ms: number) => string): Shape {
+  return h(
+    "div",
+    { class: "step", "aria-hidden": "true" },
+    h("div", { class: "ticks note" }, [0, 0.5, 1].map((share) => h("span", {}, text(share * wholeMs)))),
+  );
 }
