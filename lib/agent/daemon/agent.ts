@@ -133,7 +133,7 @@ export class Agent implements AgentProcess {
       ...this.parts.backup.findings(),
       ...kept.images.findings(),
       ...kept.findings(),
-      ...(await Promise.all([events.eventFindings(), this.parts.runs.findings()])).flat(),
+      ...(await Promise.all([events.eventFindings(), this.parts.runs.runFindings()])).flat(),
       ...cluster.findings(),
     ];
   }

@@ -51,7 +51,7 @@ export class RunWatch implements RunReportApi {
   }
 
   /** One finding for each service that has failed runs. */
-  async findings(): Promise<KnownFinding[]> {
+  async runFindings(): Promise<KnownFinding[]> {
     const services = this.supervisor.deployed.all().filter((one) => !isStopped(one) && hasWorkflows(one));
     const found = await Promise.all(services.map(async ({ name }) => {
       const known = this.#of(name);

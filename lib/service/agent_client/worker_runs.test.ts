@@ -29,7 +29,7 @@ test("a worker's answer has to have the declared type, and is cut to the limit",
     originOf: () => ({ isSandboxed: false }) as never,
   });
   const socket = join(folder, "worker.sock");
-  cleanup.adopt(await listenUnix(socket, (link) => server.accept(link)), (listener) => listener.close());
+  cleanup.adopt(await listenUnix(socket, { onLink: (link) => server.accept(link) }), (listener) => listener.close());
   const runs = new WorkerRuns("orders", socket);
 
   answer = [RUN, RUN, RUN];
