@@ -57,8 +57,12 @@ test("the code exports nothing that the declaration keeps to itself", () => {
     "detached",
     "durable",
     "event",
+    "keyedDatabase",
     "macro",
     "method",
+    "signal",
+    "sleep",
+    "step",
   ]);
 });
 
