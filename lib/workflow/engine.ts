@@ -136,9 +136,9 @@ export class Engine implements ExecutionHost {
 
   /**
    * Goes on with its executions until `drained`, since the last calls may wait for them. Then it lets the attempts under
-   * way finish, and closes. All that takes at most `graceMs`.
+   * way finish, and closes. All that takes at most `graceMs`. If it went well, `onFinished` can read the journal last.
    */
-  async stop(drained: Promise<void>, graceMs: number): Promise<void> {
+  async stop(drained: Promise<void>, graceMs: number, onFinished?: () => void): Promise<void> {
     this.#phase = "draining";
     this.#timer?.cancel();
     for (const watchers of this.#watchers.values()) watchers.notify();
@@ -148,7 +148,7 @@ export class Engine implements ExecutionHost {
       await this.settled();
       await this.durable();
     };
-    await answerWithin(finish().catch(() => {}), graceMs);
+    if (await answerWithin(finish().then(() => true, () => false), graceMs) && onFinished) succeeds(onFinished);
     this.close();
   }
 

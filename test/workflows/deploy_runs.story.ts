@@ -42,13 +42,9 @@ test("a release that lacks a stored step is refused, unless it is forced", async
   await expectRefusal(["deploy", file], "orders.order has 1 unfinished run", "charge", "KEY --cancel", "--force");
   await expectRefusal(["deploy", file, "--dry-run"], "1 unfinished run");
   expect((await pi.ok(["deploy", file, "--force", "--dry-run"])).stderr).toContain("1 unfinished run");
-  const plain = ORDERS.replace(
-    /export const order = .*?\n}\);/s,
-    'export const order = method({ shardBy: "id" }, (id: string): void => {});',
-  );
-  expect((await pi.ok(["deploy", pi.write("orders.ts", plain), "--force", "--dry-run"])).stderr).toContain(
-    "1 unfinished run",
-  );
+  pi.write("plain/index.ts", "export const hello = (): number => 1;");
+  pi.write("plain/cell.toml", '[cell]\nname = "orders"\n[cell.data]\n');
+  expect((await pi.ok(["deploy", "./plain", "--force", "--dry-run"])).stderr).toContain("the workflow is gone");
 
   await pi.deploy("orders", RENAMED, ["--force"]);
   expect(await finishRun("orders", "a")).toContain("pay");
@@ -68,7 +64,7 @@ test("a service that cannot answer is deployed with a warning, and its run fails
 });
 
 test("an application's deploy and rollback are checked too", async () => {
-  pi.write("shop/cell.toml", '[app]\nname = "shop"\nservices = ["carts"]\n');
+  pi.write("shop/cell.toml", '[app]\nname = "shop"\n');
   pi.write("shop/carts/cell.toml", "");
   pi.write("shop/carts/index.ts", ORDERS);
   await pi.ok(["deploy", "./shop"]);

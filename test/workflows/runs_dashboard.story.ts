@@ -62,9 +62,7 @@ testInBrowser("the page lists the runs, failed ones first, and draws the steps o
   await click("[data-run=o-1]");
   await tab.shows("#run-timeline .run-state", /done/);
   expect(await tab.texts("#run-timeline .step-name")).toEqual(["charge", "wait confirmed", "ship"]);
-  await Bun.write("/tmp/runs_desk.png", await tab.picture(1500)); //SHOT
   await tab.show(PHONE);
-  await Bun.write("/tmp/runs_phone.png", await tab.picture(2200)); //SHOT
   expect(await tab.view.evaluate<boolean>("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
   await untilAsleep();
   await tab.shows("#runs-wake");

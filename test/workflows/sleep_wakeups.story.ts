@@ -14,6 +14,7 @@ const listener = Bun.serve({
 });
 
 const TIMERS = `
+import { EventEmitter } from "node:events";
 import { method, signal, sleep, step } from "cell";
 const tell = async (word: string): Promise<void> => void await fetch("${listener.url}" + word);
 const go = signal<void>("go");
@@ -27,11 +28,14 @@ export const timer = method({ shardBy: "id", workflow: true, retries: 0 }, async
     await tell(id === "slow" ? "pid-" + process.pid : id);
   });
 });
-/** Starts a run that no heartbeat can report, since the worker has been told to stop. It may then die in its drain. */
-export function atStop(id: string, dies: boolean): void {
-  process.prependOnceListener("SIGTERM", () => {
-    void timer(id, 2000).then(() => dies && process.kill(process.pid, "SIGKILL"));
-  });
+export const onPing = method({ on: "ping" }, async (): Promise<void> => void await timer("published", 0));
+// The worker defers the handlers that process.once adds until it has stopped.
+const onStop = (handle: () => void) => void EventEmitter.prototype.once.call(process, "SIGTERM", handle);
+/** Starts a run that no heartbeat can report, since the worker has been told to stop. */
+export const startAtStop = (id: string): void => onStop(() => void timer(id, 2000));
+export async function startAndDieAtStop(id: string): Promise<void> {
+  onStop(() => process.kill(process.pid, "SIGKILL"));
+  await timer(id, 6000);
 }
 `;
 
@@ -75,7 +79,7 @@ async function startAndSleep(id: string, ms: number): Promise<void> {
   await untilAsleep();
 }
 
-test("a call from another node, a timer and a signal wake the service", async () => {
+test("a call from another node, a timer, a signal and an event wake the service", async () => {
   await untilAsleep();
   await other().ok(["health", "--all"]);
   await startAndSleep("far", 24 * 60 * MINUTE);
@@ -84,6 +88,9 @@ test("a call from another node, a timer and a signal wake the service", async ()
   await startAndSleep("signalled", 0);
   await other().ok(["call", "timers", "send", "signalled"]);
   await untilHeard("signalled");
+  await untilAsleep();
+  await other().ok(["publish", "ping"]);
+  await untilHeard("published");
 });
 
 test("a running step keeps the service awake", async () => {
@@ -93,9 +100,9 @@ test("a running step keeps the service awake", async () => {
 });
 
 test("a timer that begins with the stop rings, also if the worker is killed in its drain", async () => {
-  for (const [id, dies] of [["late", false], ["killed", true]] as const) {
-    await owner.ok(["call", "timers", "atStop", id, String(dies)]);
-    await untilHeard(id);
+  for (const method of ["startAtStop", "startAndDieAtStop"]) {
+    await owner.ok(["call", "timers", method, method]);
+    await untilHeard(method);
   }
 });
 

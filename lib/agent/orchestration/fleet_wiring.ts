@@ -135,6 +135,7 @@ export class FleetWiring {
       fleet,
       isHere: (name) => deployed.get(name)?.stopped === false,
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
+      wake: async (node, name) => await cluster.network?.remoteNodes.agentOf(node).wake(name),
     });
     const deploys = new DeployChecks(local, cluster, fleet, artifacts, host.files);
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });

@@ -59,7 +59,7 @@ export class RunsService implements RunsApi {
     return this.#ask(service, accept, (owner) => owner.acceptRunMisfits(service, workflows));
   }
 
-  /** The history is kept for long and shown to all viewers, so it does not name the key. */
+  /** Only the owner records a change, so that a call that was passed on has one entry. */
   #recorded(service: string, count: number, verb: string): number {
     if (count > 0) {
       this.options.record({ kind: "change", service, text: `${counted(count, "run")} ${verb} on request` });

@@ -124,7 +124,7 @@ async function checkRuns(context: Context, { services, options }: Draft): Promis
         `this release of ${service} would break unfinished runs. Nothing was changed`,
         ...lines.map((line) => `  ${line}`),
         `Keep those names and types, let the runs end, or cancel them with cell runs ${service} KEY --cancel. ` +
-        "With --force they go on without those steps, so a renamed step runs again",
+        "--force deploys it anyway: a renamed step then runs again, and the runs of a removed workflow fail",
       ].join("\n"));
     }
   }

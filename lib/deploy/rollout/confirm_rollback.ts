@@ -21,7 +21,7 @@ export async function confirmIfHarmful(
 /** The consequences of a rollback for the unfinished runs of workflows. */
 export async function runConsequences(context: Context, preview: DeployPreview): Promise<string[]> {
   const lines = await unfitRuns(context, preview);
-  const outcome = "Those runs go on without what the earlier release lacks, so a renamed step runs again. " +
+  const outcome = "A renamed step then runs again, and the runs of a removed workflow fail. " +
     `To avoid that, let them end, or cancel them with cell runs ${preview.service} KEY --cancel`;
   return lines.length === 0 ? [] : [...lines, outcome];
 }

@@ -88,7 +88,7 @@ async function previewInCluster(
     if (!prepared.foundsStore || before !== null || !hasReason(error, "no-store")) throw error;
     return previewBeforeStore(context, request);
   });
-  if (before?.copies !== undefined && !built.hasConfig) throw noConfigError(service);
+  if (before?.copies !== undefined && !built.hasConfig && !dataSettings(config)) throw noConfigError(service);
   return { request, preview };
 }
 

@@ -133,9 +133,12 @@ function engine(): Engine {
 
 function openRuns({ service, folder, log }: CompanionContext): Promise<Companion> {
   const opened = served = openEngine({ path: `${folder}/${RUNS_FILE}`, service, clock: realClock, log });
+  const requests = runtime().operatorRequests(opened);
+  // The worker reports it to the agent when the journal is closed.
+  let last: ReturnType<typeof requests.runSummary> | undefined;
   return Promise.resolve({
-    requests: { ...runtime().operatorRequests(opened) },
-    stop: (drained, graceMs) => opened.stop(drained, graceMs),
+    requests: { ...requests, runSummary: () => last ?? requests.runSummary() },
+    stop: (drained, graceMs) => opened.stop(drained, graceMs, () => last = requests.runSummary()),
   });
 }
 

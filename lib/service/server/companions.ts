@@ -28,7 +28,7 @@ export interface ServedHandler extends Handler {
 /** All companions of a service. */
 export interface Companions extends Pick<Companion, "stop"> {
   manage(request: string, args: unknown[]): unknown;
-  /** The answer to the request `runSummary`, also after `stop`; undefined without workflows. */
+  /** The answer to the request `runSummary`, or undefined without workflows. Throws after a `stop` that was cut short. */
   runSummary(): RunSummary | undefined;
 }
 

@@ -23,9 +23,14 @@ export interface FailoverWaitOptions {
   isHere(service: string): boolean;
   /** Whether another node lists an instance of the service. */
   isElsewhere(service: string): boolean;
+  /** Asks another node to start a service that has scaled to zero there. */
+  wake(node: string, service: string): Promise<unknown>;
 }
 
-/** Makes callers of an `exactly-one` service wait while its lease moves to another node and no instance runs. */
+/**
+ * Makes callers of an `exactly-one` service wait while its lease moves to another node and no instance runs. A service
+ * that sleeps on its owner looks the same from here, and that owner may just have died. So the wait also wakes it.
+ */
 export class FailoverWait {
   readonly #waits = new Map<string, Promise<void>>();
   readonly #createdAtMs = performance.now();
@@ -67,6 +72,7 @@ export class FailoverWait {
     const firstOwner = leaseOwnerOf(fleet.plan(service)!);
     let limitMs = FAILOVER_MS_MAX;
     let reviewAtMs = startedAtMs;
+    let waking: Promise<unknown> | undefined;
     await holdsWithin(Infinity, () => {
       if (isHere(service) || isElsewhere(service)) return true;
       if (performance.now() < reviewAtMs && !fleet.ended.aborted) return false;
@@ -74,13 +80,17 @@ export class FailoverWait {
       if (!this.#isFailingOver(service)) return true;
       const plan = fleet.plan(service)!;
       const { holders, problems, isRollingOut, copies } = fleet.view!.report(plan).service;
-      const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
-      if (isTakenOver || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
+      const owner = leaseOwnerOf(plan);
+      const isTakenOver = (owner ?? firstOwner) !== firstOwner;
+      const maySleep = owner !== undefined && plan.size.minReplicas === 0;
+      // A start that fails shows in the holders' states.
+      if (maySleep) waking ??= this.options.wake(owner, service).catch(() => {}).finally(() => waking = undefined);
+      if (isTakenOver || maySleep || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
       // A node that is skipped without a reason only stands by.
       const haveAllFailed = holders.every(({ state, reason }) =>
         state === "failed" || (state === "skipped" && reason !== null)
       );
-      const isCutOff = fleet.view!.isInMinority && leaseOwnerOf(plan) === undefined &&
+      const isCutOff = fleet.view!.isInMinority && owner === undefined &&
         performance.now() - this.#createdAtMs > MAJORITY_MS_MAX;
       if (haveAllFailed || isCutOff || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
         const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
