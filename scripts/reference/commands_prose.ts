@@ -47,6 +47,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "services/data": ["data"],
   "services/dev": ["dev"],
   "services/events": ["publish", "events"],
+  "services/workflows": ["runs"],
   "services/import": ["import"],
   "services/databases": ["add"],
   "services/macros": ["expand"],
