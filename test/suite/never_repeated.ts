@@ -38,6 +38,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/tutorials/replacing_the_vps",
   "test/upgrade",
   "test/workflows",
+  "test/workflows/sleep_wakeups",
   "test/year",
   // Wrongly granted access
   "test/agent/idle_heartbeats",
