@@ -6,7 +6,10 @@ const [name = "", keys = ""] = process.argv.slice(2);
 const service = await connectService(name);
 
 await answerWithCalls({
-  call: () => service.call("greet", [{ name: String(Math.floor(Math.random() * Number(keys))) }]) as Promise<{ greeting: string }>,
+  call: () =>
+    service.call("greet", [{ name: String(Math.floor(Math.random() * Number(keys))) }]) as Promise<
+      { greeting: string }
+    >,
   check({ greeting }) {
     if (!greeting.startsWith("Hello")) throw new Error(`expected a greeting, found ${JSON.stringify(greeting)}`);
   },

@@ -27,7 +27,10 @@ const COPY_COLUMNS = leftColumns(["NODE", "COPY", "LAG", "NOTE"]);
 export function command(): AnyCommand {
   return createCommand("data", {
     description: "Show the files of a service, their copies and their backup.",
-    examples: [["cell data orders", "its files, its owner and each copy"], ["cell data rooms --keys", "the keys that have a database"]],
+    examples: [["cell data orders", "its files, its owner and each copy"], [
+      "cell data rooms --keys",
+      "the keys that have a database",
+    ]],
     notes: "See `cell help guide data`.",
   }).helpCommand(false)
     .argument("<service>", "a deployed service", parseDeployedName)

@@ -3,19 +3,20 @@ import { type AgentClient, connectToOwner } from "../../lib/service/agent_client
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { localTime } from "../options/time.ts";
-import { stdoutStyle } from "../terminal/color.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
 
-const COLUMNS: readonly Column[] = [{ title: "KEY", align: "left" }, { title: "SIZE", align: "right" }];
+/** The width of the column of sizes. It comes first, because a table would pad every line to the longest key. */
+const SIZE_WIDTH = 9;
 
 /** Parses the value of `--key`. One in double quotes is JSON, because a shell cannot pass every string. */
 export function parseKey(word: string): string {
   const key: unknown = word.startsWith('"') ? orElse(() => JSON.parse(word), undefined) : word;
   if (typeof key === "string") return key;
-  throw new UsageError("a key that begins with a double quote is written as a JSON string, as cell data --keys shows it");
+  throw new UsageError(
+    "a key that begins with a double quote is written as a JSON string, as cell data --keys shows it",
+  );
 }
 
 /** Writes a key as `parseKey` reads it. */
@@ -34,7 +35,7 @@ export async function showKeys(service: string, isJson: boolean): Promise<void> 
     .sort((one, other) => compareText(one.key, other.key));
   if (isJson) return await printJson({ service, keys });
   if (keys.length === 0) return say(`no key of ${service} has a database`);
-  await printLines(titledTable(COLUMNS, keys.map(({ key, bytes }) => [shownKey(key), formatSize(bytes)]), stdoutStyle()));
+  await printLines(keys.map(({ key, bytes }) => `${formatSize(bytes).padStart(SIZE_WIDTH)}  ${shownKey(key)}`));
 }
 
 /** Restores one key, and reports it. */
@@ -56,7 +57,8 @@ export async function restoreKey(
 /** `cell data delete` */
 export function deleteCommand(): AnyCommand {
   return createSubcommand("delete", "delete the database of one key", {
-    description: "Delete the database of one key on all copies, while the other keys go on. Its next call starts afresh.",
+    description:
+      "Delete the database of one key on all copies, while the other keys go on. Its next call starts afresh.",
     examples: [["cell data delete rooms --key lobby", "asks first"]],
   })
     .argument("<service>", "a deployed service", parseDeployedName)
@@ -65,7 +67,10 @@ export function deleteCommand(): AnyCommand {
     .option("--json", "print { service, key, node }")
     .action(async (service, { key, yes }, command) => {
       await using agent = await connectToOwner(service);
-      await confirm(`The database of the key ${shownKey(key)} of ${service} will be deleted. Only a backup keeps it.`, yes);
+      await confirm(
+        `The database of the key ${shownKey(key)} of ${service} will be deleted. Only a backup keeps it.`,
+        yes,
+      );
       for await (const node of agent.deleteKey(service, JSON.stringify(key))) {
         if ("json" in command.optsWithGlobals()) await printJson({ service, key, node });
         say(`${service}: deleted the key ${shownKey(key)}`);

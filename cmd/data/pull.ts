@@ -50,7 +50,9 @@ export function pullCommand(): AnyCommand {
       const folder = resolve(given);
       const at = options.at === undefined ? undefined : parsePastTime(options.at);
       const { key } = options;
-      if (key !== undefined && isBackupPlace(source)) throw new UsageError("--key needs a service, not a backup's place");
+      if (key !== undefined && isBackupPlace(source)) {
+        throw new UsageError("--key needs a service, not a backup's place");
+      }
       const [pull, origin] = isBackupPlace(source)
         ? [pullFromPlace, { service: null, place: source }]
         : [pullFromOwner, { service: source, ...key !== undefined && { key } }];
@@ -77,7 +79,13 @@ async function pullFromOwner(service: string, folder: string, at: Date | undefin
     throw withFolderAdvice(toCellError(error, "FAILED_PRECONDITION"), withoutStage(service));
   });
   const described = at && await askBackupState(agent, service, at);
-  const state = await fill(folder, () => key === undefined ? agent.pullDataAs(service, CHANGE_FORMAT, at) : agent.pullKey(service, JSON.stringify(key), at));
+  const state = await fill(
+    folder,
+    () =>
+      key === undefined
+        ? agent.pullDataAs(service, CHANGE_FORMAT, at)
+        : agent.pullKey(service, JSON.stringify(key), at),
+  );
   const { backup, unprotected = [] } = (await agent.dataStatus(service)).owned ?? {};
   if (described !== undefined) {
     const problems = backup?.problem && !backup.lacking?.isOnlyProblem ? [`its backup ${backup.problem}`] : [];

@@ -36,7 +36,10 @@ export function detached<T>(action: () => T): T {
   const found = given.getStore();
   const unkeyed = (): T => withScope(undefined, action);
   if (found === undefined) return unkeyed();
-  return given.run({ ...found, deadline: undefined, remainingMs: () => Infinity, signal: AbortSignal.any([]) }, unkeyed);
+  return given.run(
+    { ...found, deadline: undefined, remainingMs: () => Infinity, signal: AbortSignal.any([]) },
+    unkeyed,
+  );
 }
 
 function contextOf(

@@ -24,7 +24,7 @@ beforeAll(async () => {
   mkdirSync(join(first.folder, "usb"));
   first.write("rooms/rooms.ts", ROOMS);
   first.write("rooms/cell.toml", `[cell.data]\nexclude = [".*"]\nbackup = "${first.folder}/usb"\n`);
-  await first.ok(["secret", "set", "rooms", "CELL_BACKUP_KEY"], { stdin: "a key that is long enough" });
+  await first.ok(["secret", "set", "rooms", "CELL_BACKUP_KEY", "--new"], { stdin: "a key that is long enough" });
   await first.ok(["deploy", join(first.folder, "rooms")]);
   const { copies } = await untilAnswered(async () => {
     const status = await first.json<OwnedDataStatus>(["data", "rooms", "--json"]);
@@ -33,7 +33,7 @@ beforeAll(async () => {
   owner = cluster.node(copies[0]!.node);
   other = cluster.nodes.find((node) => node !== owner)!;
 }, 5 * MINUTE);
-afterAll(() => cluster?.[Symbol.asyncDispose]());
+afterAll(() => cluster?.[Symbol.asyncDispose](), MINUTE);
 
 const post = (room: string, text: string) => other.call("rooms", "post", JSON.stringify(room), text);
 const read = (room: string) => other.call<string[]>("rooms", "read", JSON.stringify(room));
@@ -55,9 +55,18 @@ story("one key is listed, pulled, restored and deleted from another node, withou
   expect((await other.ok(["data", "rooms", "--keys"])).stdout).toContain('"../a\\u0000"');
 
   const pull = (folder: string, ...args: string[]) =>
-    other.json<{ time: string }>(["data", "pull", "rooms", join(other.folder, folder), "--key", "lobby", "--json", ...args]);
+    other.json<{ time: string }>([
+      "data",
+      "pull",
+      "rooms",
+      join(other.folder, folder),
+      "--key",
+      "lobby",
+      "--json",
+      ...args,
+    ]);
   // A pull from the backup first stores the present state there.
-  await untilAnswered(() => pull("stored", "--at", "0s"), "the backup");
+  await pull("stored", "--at", new Date().toISOString());
   const at = new Date().toISOString();
   for (const room of ["lobby", LONG]) await post(room, "new");
   await Promise.all([pull("now"), pull("then", "--at", at)]);

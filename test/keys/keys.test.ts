@@ -17,7 +17,7 @@ test("rooms", async () => {
 });
 `;
 
-test("under cell run each key has a database that outlasts a restart, and a cycle names itself", async () => {
+test("under cell run each key has a database that outlasts a crash, and a cycle names itself", async () => {
   await using node = new ClusterNode("node");
   const path = node.write("project/rooms.ts", ROOMS);
   const first = node.start(["run", path]);
@@ -29,7 +29,7 @@ test("under cell run each key has a database that outlasts a restart, and a cycl
   await untilAnswered(() => node.call("relay", "back", "b"), "the relay");
   expect((await node.cell(["call", "rooms", "loop", "a"])).stderr).toContain('loop("a") -> relay -> read("a")');
   expect((await node.cell(["call", "rooms", "again", "a"])).stderr).toContain('again("a") -> read("a")');
-  await first.stop();
+  await first.kill();
   node.start(["run", path]);
   expect([await read("a"), await read("b")]).toEqual([["one"], []]);
   expect(readdirSync(join(node.folder, "project"))).toEqual(["rooms.ts"]);

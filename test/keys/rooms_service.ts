@@ -18,8 +18,7 @@ export const greet = method({ on: "joined", shardBy: "room" }, (event: { room: s
 });
 export const join = async (room: string): Promise<void> => void await joined({ room });
 export const loop = method({ shardBy: "room" }, async (room: string): Promise<unknown> => {
-  const relay = await connect<{ back(room: string): unknown }>("relay");
-  return await relay.back(room);
+  return await (await connect("relay")).call("back", [room]);
 });
 export const again = method({ shardBy: "room" }, (room: string): Promise<string[]> => read(room));
 export const unkeyed = (): string[] => texts();
@@ -36,6 +35,6 @@ export const count = async (rooms: number): Promise<number> => {
 /** A service without keys that calls `rooms` back. */
 export const RELAY = `import { connect } from "cell";
 export async function back(room: string): Promise<unknown> {
-  return await (await connect<{ read(room: string): unknown }>("rooms")).read(room);
+  return await (await connect("rooms")).call("read", [room]);
 }
 `;

@@ -26,6 +26,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/home_stage/storm",
   "test/images/burning_node",
   "test/images/kept_files",
+  "test/keys",
   "test/machines",
   "test/recipes",
   "test/release/newest",

@@ -126,6 +126,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/image": ["test/images"],
   "lib/import": ["test/import"],
   "lib/import/compose": ["test/images/compose"],
+  "lib/keyed": ["test/keys"],
   "lib/net": [
     "test/cluster/transports",
     "test/cluster/dead_tls_connections",

@@ -86,7 +86,12 @@ export class DataCluster {
 }
 
 /** Starts a program of `load/` on a node, and waits for its first answer. */
-export async function startCaller(home: ClusterHome, target: string, file = "cell_client.ts", ...args: string[]): Promise<LoadClient> {
+export async function startCaller(
+  home: ClusterHome,
+  target: string,
+  file = "cell_client.ts",
+  ...args: string[]
+): Promise<LoadClient> {
   const program = home.startClient(file, target, ...args);
   await program.answer();
   return new LoadClient(program);

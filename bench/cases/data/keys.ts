@@ -2,7 +2,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin, MIB, MINUTE, SECOND, sum } from "../../../lib/base/mod.ts";
 import { killHomeProcesses } from "../../../test/harness/mod.ts";
-import { type Case, type ClusterHome, compare, type LoadClient, type Measurement, takeTurns } from "../../harness/mod.ts";
+import {
+  type Case,
+  type ClusterHome,
+  compare,
+  type LoadClient,
+  type Measurement,
+  takeTurns,
+} from "../../harness/mod.ts";
 import { readCosts } from "../read_process_costs.ts";
 import { DataCluster, NORMAL, rowsSource, startCaller } from "./data_cluster.ts";
 import { failoverMs } from "./many_files.ts";

@@ -6,7 +6,16 @@ import { keptFolderName, readBackup, readFrames, readSourceFolder, replayOneFile
 import { ConfinedFolder } from "../../data/capture/mod.ts";
 import { duplicateTree, FileTable, namesIn, removeTree, statusOf } from "../../data/changes/mod.ts";
 import { KEYS_FOLDER, socketFile } from "../../host/home/mod.ts";
-import { assertStored, fileNameOf, type KeyAction, keyOfFileName, pulledNameOf, replaceKeyFile, RESTORE_FOLDER, RESTORED_FILE } from "../../keyed/files/mod.ts";
+import {
+  assertStored,
+  fileNameOf,
+  type KeyAction,
+  keyOfFileName,
+  pulledNameOf,
+  replaceKeyFile,
+  RESTORE_FOLDER,
+  RESTORED_FILE,
+} from "../../keyed/files/mod.ts";
 import { keyText } from "../../keyed/turns/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, currentCall } from "../../rpc/mod.ts";
@@ -36,8 +45,10 @@ export class KeyTransfers implements KeysApi {
   async *listKeys(service: string): AsyncGenerator<StoredKey[], void, void> {
     using data = new ConfinedFolder(this.transfers.required(service).folder);
     using keys = tolerating(["ENOENT"], () => data.openFolder(KEYS_FOLDER));
-    const readLabel = (name: string): string => data.withFile(`${KEYS_FOLDER}/${name}`, (fd) => readFileSync(fd, "utf8"))!;
-    const sizeOf = (name: string): number => lstatSync(`${keys!.location}/${name}`, { throwIfNoEntry: false })?.size ?? 0;
+    const readLabel = (name: string): string =>
+      data.withFile(`${KEYS_FOLDER}/${name}`, (fd) => readFileSync(fd, "utf8"))!;
+    const sizeOf = (name: string): number =>
+      lstatSync(`${keys!.location}/${name}`, { throwIfNoEntry: false })?.size ?? 0;
     const step = periodicYield();
     const names = new Set(keys === undefined ? [] : namesIn(keys.location));
     let page: StoredKey[] = [];
@@ -129,7 +140,9 @@ export class KeyTransfers implements KeysApi {
 
 /** Moves the database from before a restore out of the data folder. Returns its new folder, or null if there was none. */
 async function keepAside(handed: string, metaFolder: string): Promise<string | null> {
-  const kept = statusOf(handed)?.isDirectory() && namesIn(handed).length > 0 ? join(metaFolder, keptFolderName()) : null;
+  const kept = statusOf(handed)?.isDirectory() && namesIn(handed).length > 0
+    ? join(metaFolder, keptFolderName())
+    : null;
   await (kept === null ? removeTree(handed) : moveFolder(handed, kept));
   return kept;
 }

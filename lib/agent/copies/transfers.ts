@@ -72,7 +72,9 @@ export class Transfers implements DataTransferApi {
     const secrets = this.options.generatedSecrets(service);
     const backup = new OwnedBackup(owned, this.#variablesOf(service), secrets, this.options.log);
     // Remove staged files that a crash may have left.
-    if (!this.#replacing.has(service)) for (const name of [STAGED, STAGED_KEYS]) removeTreeSync(join(metaFolder, name));
+    if (!this.#replacing.has(service)) {
+      for (const name of [STAGED, STAGED_KEYS]) removeTreeSync(join(metaFolder, name));
+    }
     this.#entries.set(service, { ...owned, backup });
     return async () => {
       this.#entries.delete(service);

@@ -1,5 +1,6 @@
 import type { BigIntStats } from "node:fs";
 import { attributesOf, type FileTable, identityOf, type TableEntry } from "../changes/mod.ts";
+import { isKeyPath } from "../watch/mod.ts";
 import { stampOf } from "./file_stamp.ts";
 import type { InitialEntry, TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
@@ -14,7 +15,8 @@ export function adoptKnown(
   if (entry.kind === "file" && found.isFile() && Number(found.size) === entry.size) {
     file.adopt({ size: entry.size, blockBytes: entry.blockBytes, hashes: entry.hashes.slice(), stamp: stampOf(found) });
     tracked.noteInode(file, Number(found.ino));
-    if (file.isDatabase || found.nlink > 1n) return undefined;
+    // A database may have a log. Keys can be too many to ask each, so `PreparedCapture` notes their logs as it lists them.
+    if ((file.isDatabase && !isKeyPath(file.path)) || found.nlink > 1n) return undefined;
   } else if (entry.kind !== "folder" || !found.isDirectory()) return undefined;
   const isAsKnown = entry.attributes === undefined || areEqual(entry.attributes, attributesOf(found));
   return isAsKnown ? { entry, identity: identityOf(found) } : undefined;

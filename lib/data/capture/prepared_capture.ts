@@ -1,7 +1,7 @@
 import { MS, orElse, succeeds } from "../../base/mod.ts";
 import { IN } from "../../host/sys/file_events/mod.ts";
 import { type FileTable, parentOf, statusOf } from "../changes/mod.ts";
-import { FOUND } from "../watch/mod.ts";
+import { databaseOf, FOUND } from "../watch/mod.ts";
 import type { Capture, CaptureOptions } from "./capture_interface.ts";
 import { adoptKnown } from "./initial_entry.ts";
 import { FolderCapture, trackFolder } from "./open_capture.ts";
@@ -19,6 +19,8 @@ const DRAIN_MS = 100 * MS;
 export class PreparedCapture implements Disposable {
   readonly #tracked: TrackedFolder;
   readonly #changed = new Set<string>();
+  /** The databases beside which a log has been seen. */
+  readonly #logged = new Set<string>();
   readonly #timer: Timer;
   #hasMissedEvents = false;
   #state: "preparing" | "opened" | "closed" = "preparing";
@@ -70,9 +72,12 @@ export class PreparedCapture implements Disposable {
 
   *#adoptChanged(): Steps {
     for (const path of this.#changed) if (path !== "") yield void this.#adopt(path);
+    for (const path of this.#logged) this.#tracked.announce(path);
   }
 
   #onEvent(path: string, mask: number): void {
+    const database = databaseOf(path);
+    if (database !== undefined) this.#logged.add(database);
     if (mask & FOUND) this.#adopt(path);
     else if (mask & IN.OVERFLOW || (mask & IN.ISDIR && mask & IN.MOVED_FROM)) this.#hasMissedEvents = true;
     else this.#changed.add(path).add(parentOf(path));

@@ -38,7 +38,7 @@ export interface StampedContents extends Contents {
   readonly stamp: FileStamp | undefined;
 }
 
-/** The durable state of a plain file or a folder when the capture began. */
+/** The durable state of a plain file, a key's database or a folder when the capture began. */
 export interface InitialEntry {
   readonly entry: TableEntry;
   /** See `identityOf`. */

@@ -9,7 +9,7 @@ import {
   type TableEntry,
   touchesForeignFolder,
 } from "../changes/mod.ts";
-import { isNeverCopied } from "../watch/mod.ts";
+import { isKeyPath, isNeverCopied } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { findRenames, hasSameFile, type PathState, type Renaming } from "./find_renames.ts";
 import type { PathCopier } from "./path_copier.ts";
@@ -35,7 +35,9 @@ export class TreeCopier {
   ) {}
 
   /** Renames the copy's files that have moved from one of these paths to another. Each path must be copied afterwards. */
-  *copyRenames(paths: readonly string[]): Steps {
+  *copyRenames(changed: readonly string[]): Steps {
+    // The database of a key never moves, so a batch need not look at each of them twice.
+    const paths = changed.filter((path) => !isKeyPath(path));
     if (paths.length < 2) return;
     const states: PathState[] = [];
     for (const path of paths) if (this.#file(path) !== undefined) yield void states.push(this.#stateOf(path));

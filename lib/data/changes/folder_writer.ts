@@ -36,7 +36,10 @@ export class FolderWriter implements Disposable {
   readonly #unsynced = new Set<string>();
   /** The files of this batch. Each gets its mode and its time when it is closed, because writing changes both. */
   readonly #files = new Map<string, Extract<Change, { kind: "file" }>>();
-  #open: { readonly path: string; readonly fd: number } | undefined;
+  /** The open file, with its size and mode on the disk. A batch may write many files, so no call repeats these. */
+  #open: { readonly path: string; readonly fd: number; size: number; readonly mode: number | undefined } | undefined;
+  /** The folders that this batch has found, until it removes one of them. */
+  readonly #folders = new Set<string>();
   #unflushedBytes = 0;
   /** The running flush, or a failed one, because the kernel reports a failed write only to one sync. */
   #flush: Promise<PromiseSettledResult<void>[]> | undefined;
@@ -59,7 +62,8 @@ export class FolderWriter implements Disposable {
       }
     } else if (change.kind === "file") {
       this.#files.set(path, change);
-      ftruncateSync(await this.#file(path), change.size);
+      const fd = await this.#file(path);
+      if (this.#open!.size !== change.size) ftruncateSync(fd, this.#open!.size = change.size);
     } else {
       this.#close();
       if ("from" in change) return await this.#addName(change);
@@ -75,6 +79,7 @@ export class FolderWriter implements Disposable {
   endBatch(): void {
     this.#close();
     this.#files.clear();
+    this.#folders.clear();
   }
 
   /** Makes the next `sync` cover files, folders and links that this writer has not written. */
@@ -128,7 +133,11 @@ export class FolderWriter implements Disposable {
     } else this.#remove(path);
     // A file server that shares the folder may have a lease on the file, for which a blocking open waits up to 45 s.
     const flags = O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK;
-    this.#open = { path, fd: await afterLease(() => openSync(systemPath(this.#at(path)), flags, 0o600)) };
+    const fd = await afterLease(() => openSync(systemPath(this.#at(path)), flags, 0o600));
+    const mode = found?.isFile() ? Number(found.mode) & 0o7777 : undefined;
+    // `makeWritable` has changed any other mode, and a write may clear the special bits.
+    const isKept = mode !== undefined && (mode & 0o7600) === 0o600;
+    this.#open = { path, fd, size: found?.isFile() ? Number(found.size) : 0, mode: isKept ? mode : undefined };
     this.#unsynced.add(path);
     return this.#open.fd;
   }
@@ -144,11 +153,11 @@ export class FolderWriter implements Disposable {
 
   #close(): void {
     if (this.#open === undefined) return;
-    const { fd, path } = this.#open;
+    const { fd, path, mode: before } = this.#open;
     this.#open = undefined;
     const { mode, modifiedMs } = this.#files.get(path)!;
     using _ = ownedFile(fd);
-    fchmodSync(fd, readableMode(mode, false));
+    if (before !== mode) fchmodSync(fd, readableMode(mode, false));
     futimesSync(fd, modifiedMs / SECOND, modifiedMs / SECOND);
   }
 
@@ -185,11 +194,12 @@ export class FolderWriter implements Disposable {
   }
 
   #isFolder(path: string): boolean {
-    if (path === ".") return true;
+    if (path === "." || this.#folders.has(path)) return true;
     const found = this.#isFolder(folderOf(path)) ? statusOf(this.#at(path)) : undefined;
     if (!found?.isDirectory()) return false;
     // The service may have made the folder unreadable while it ran on this node.
     if (readableMode(Number(found.mode), true) !== Number(found.mode)) makeWritable(this.#at(path), found);
+    this.#folders.add(path);
     return true;
   }
 
@@ -202,6 +212,7 @@ export class FolderWriter implements Disposable {
 
   #remove(path: string): void {
     this.#prepareParent(path);
+    if (this.#folders.has(path)) this.#folders.clear();
     removeTreeSync(this.#at(path));
   }
 

@@ -8,13 +8,14 @@ import {
   statusOf,
 } from "../changes/mod.ts";
 import type { CheckPace } from "../replication/mod.ts";
+import { isKeyPath } from "../watch/mod.ts";
 
 /** For how long even an urgent check reads every file. */
 const READ_ALL_MS = 2 * SECOND;
 
 /**
  * Compares a follower's files with its table. Only reading finds a fault of the disk, but with a cold cache it takes
- * minutes. So an urgent check soon stops reading the plain files whose status shows no change since their contents were
+ * minutes. So an urgent check soon stops reading the plain files and the keys' databases whose status shows no change since their contents were
  * last known: since they were read, or were created by one batch. A later batch may hide another program's write.
  */
 export class DamageCheck {
@@ -59,7 +60,7 @@ export class DamageCheck {
   }
 
   #isUntouched({ path, size, blockBytes, attributes }: FileEntry): boolean {
-    if (blockBytes !== PLAIN_BLOCK_BYTES) return false;
+    if (blockBytes !== PLAIN_BLOCK_BYTES && !isKeyPath(path)) return false;
     // Reading an unreadable file reports it.
     const found = orElse(() => statusOf(`${this.folder}/${path}`), undefined);
     return found !== undefined && Number(found.size) === size && found.mtimeNs === attributes?.modifiedNs &&

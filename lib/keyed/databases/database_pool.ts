@@ -10,6 +10,8 @@ import { KeyFile } from "./key_file.ts";
 
 /** The maximum number of databases that stay open, unless running calls use more. */
 export const OPEN_MAX = 1024;
+/** With more open databases than this, each drops its page cache after a use. That saves 100 KiB even for a tiny one. */
+const CACHED_MAX = 64;
 /** Databases are closed in groups of this size, whose syncs share a flush of the drive. */
 const CLOSED_AT_ONCE = 16;
 /** While this many are being closed in the background, a further one is closed at once, which blocks. */
@@ -52,6 +54,7 @@ export class DatabasePool {
   release(key: string, file: KeyFile): void {
     if (--file.users > 0 || file.isClosed) return;
     this.#idle.set(key, performance.now());
+    if (this.#idle.size > CACHED_MAX) file.database.run("PRAGMA shrink_memory");
     if (this.#idle.size > OPEN_MAX) this.#retire(CLOSED_AT_ONCE, Infinity);
   }
 

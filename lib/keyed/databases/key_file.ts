@@ -3,9 +3,8 @@ import { closeSync, existsSync, fdatasync, fdatasyncSync, openSync, statSync } f
 import { promisify } from "node:util";
 import { ownedFile } from "../../host/sys/mod.ts";
 
-/** With all databases open and busy, their logs take 1 GiB of disk, and their caches 256 MiB of memory. */
+/** With all databases open and busy, their logs take 1 GiB of disk. */
 const LOG_PAGES_MAX = 256;
-const CACHE_KIB = 256;
 
 const syncData = promisify(fdatasync);
 
@@ -34,7 +33,7 @@ export class KeyFile {
     this.database = new Database(path);
     try {
       this.database.run(
-        `PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = OFF; PRAGMA cache_size = -${CACHE_KIB}; ${firstMode}
+        `PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = OFF; ${firstMode}
         PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0`,
       );
       if (syncsCommits) this.warmUp();

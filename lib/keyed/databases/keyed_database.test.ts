@@ -1,6 +1,15 @@
 import { Database } from "bun:sqlite";
 import { afterAll, expect, test } from "bun:test";
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KEYS_FOLDER } from "../../host/home/mod.ts";
@@ -34,7 +43,31 @@ function open(migrations = [TABLE], folder = mkdtempSync(join(root, "data-"))) {
 
 test("any string is a key with a file of its own, from whose name it can be read", async () => {
   const long = "x".repeat(10_000);
-  const keys = ["", "%", "%25", ".", "..", "../a", "/", "\0", "a", "A", "a-wal", "a.key1", "~", "\u00e9", "e\u0301", "\ud800", "\ud801", "\ufffd", "😀", long, `${long}y`, `${long}\ud800`, `${long}\ud801`];
+  const keys = [
+    "",
+    "%",
+    "%25",
+    ".",
+    "..",
+    "../a",
+    "/",
+    "\0",
+    "a",
+    "A",
+    "a-wal",
+    "a.key1",
+    "~",
+    "\u00e9",
+    "e\u0301",
+    "\ud800",
+    "\ud801",
+    "\ufffd",
+    "😀",
+    long,
+    `${long}y`,
+    `${long}\ud800`,
+    `${long}\ud801`,
+  ];
   await using first = open();
   keys.forEach(first.add);
   await first.databases.close();

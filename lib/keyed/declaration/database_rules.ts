@@ -25,7 +25,10 @@ export function liveRun(): KeyedRun {
 /** Migrates a database that has just been opened, and keeps the service from closing it. */
 export function prepareDatabase(database: Database, migrations: readonly string[], key: string): Database {
   migrate(database, migrations, key);
-  return Object.defineProperties(database, { close: { value: refuseToClose }, [Symbol.dispose]: { value: refuseToClose } });
+  return Object.defineProperties(database, {
+    close: { value: refuseToClose },
+    [Symbol.dispose]: { value: refuseToClose },
+  });
 }
 
 /** Rolls an open transaction back, and throws. The key's next call would write into it, and be answered without a commit. */

@@ -4,4 +4,12 @@
  * a hash in it, and a *label* beside it.
  */
 export { assertStored, type KeyAction, keyPath, replaceKeyFile } from "./replace_key.ts";
-export { fileNameOf, isHashed, keyOfFileName, LABEL_SUFFIX, pulledNameOf, RESTORE_FOLDER, RESTORED_FILE } from "./key_names.ts";
+export {
+  fileNameOf,
+  isHashed,
+  keyOfFileName,
+  LABEL_SUFFIX,
+  pulledNameOf,
+  RESTORE_FOLDER,
+  RESTORED_FILE,
+} from "./key_names.ts";

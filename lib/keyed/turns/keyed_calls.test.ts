@@ -1,6 +1,15 @@
 import { expect, test } from "bun:test";
 import { detached, type HandlerOptions } from "../../rpc/mod.ts";
-import { connect, failure, passDeadlines, STRING, type TestMethod, unary, UNKNOWN, until } from "../../rpc/testing/test_service.ts";
+import {
+  connect,
+  failure,
+  passDeadlines,
+  STRING,
+  type TestMethod,
+  unary,
+  UNKNOWN,
+  until,
+} from "../../rpc/testing/test_service.ts";
 import { WAITING_CALLS_MAX } from "./key_queue.ts";
 import { callKeyed, callUnheld, servedKeyed } from "./keyed_calls.ts";
 import { currentRun } from "./keyed_run.ts";

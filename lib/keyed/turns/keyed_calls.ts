@@ -69,7 +69,9 @@ export function callKeyed(method: string, key: string, fn: Method, self: unknown
     turn.leave();
     throw new CellError(
       "FAILED_PRECONDITION",
-      `calling ${method}: another call has the key ${keyText(key)}, and a synchronous function cannot wait. Declare it async`,
+      `calling ${method}: another call has the key ${
+        keyText(key)
+      }, and a synchronous function cannot wait. Declare it async`,
     );
   }
   const signal = call?.signal;
@@ -91,7 +93,9 @@ export async function withKeyHeld<T>(key: string, waitMs: number, work: () => T)
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const turn = queues.enter({ key, method: "cell data", via: undefined, turns: undefined, onTurn: resolve });
   const timer = setTimeout(() => {
-    reject(new CellError("DEADLINE_EXCEEDED", `a call has had the key ${keyText(key)} for too long. Nothing was changed`));
+    reject(
+      new CellError("DEADLINE_EXCEEDED", `a call has had the key ${keyText(key)} for too long. Nothing was changed`),
+    );
   }, waitMs);
   try {
     if (!turn.isRunning) await promise;

@@ -50,11 +50,14 @@ export class ClientFrames {
     const http = options?.http;
     const span = call.recorded?.id ?? options?.span;
     const hasMetadata = deadlineMs !== undefined || trace !== undefined || priority !== undefined || isTimed ||
-      event !== undefined || http !== undefined || span !== undefined || requestId !== undefined || turns !== undefined || !metadata.isEmpty;
+      event !== undefined || http !== undefined || span !== undefined || requestId !== undefined ||
+      turns !== undefined || !metadata.isEmpty;
     const start = beginFrame(writer, Kind.request, hasMetadata ? Flag.metadata : 0, method.index, callId, low, high);
     this.isEncoding = true;
     try {
-      if (hasMetadata) metadata.write(writer, deadlineMs, trace, priority, isTimed, event, http, span, requestId, turns);
+      if (hasMetadata) {
+        metadata.write(writer, deadlineMs, trace, priority, isTimed, event, http, span, requestId, turns);
+      }
       method.codec.args.encode(call.encodableArgs() as unknown[], writer);
       this.checkSize(writer.length - start - HEADER_BYTES, "arguments", call.name);
       if (call.isOver) throw new CellError("CANCELLED", "the call was ended while its arguments were being written");

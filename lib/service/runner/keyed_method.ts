@@ -1,4 +1,11 @@
-import { callKey, eventKey, type Handling, type KeyedService, type Method, type WrittenOptions } from "../../schema/mod.ts";
+import {
+  callKey,
+  eventKey,
+  type Handling,
+  type KeyedService,
+  type Method,
+  type WrittenOptions,
+} from "../../schema/mod.ts";
 import { dataOwner } from "../process/mod.ts";
 import type { Companion, CompanionContext, ServedHandler } from "../server/mod.ts";
 import { keyOfCall, setKeyPath } from "./key_of_call.ts";
