@@ -42,3 +42,15 @@ test("wrong arguments and wrong places are refused", () => {
   expect(() => ResourceRequirements({ memory: "much" })).toThrow("needs.memory: expected a size");
   expect(() => EventHandler("a")(class {}, { kind: "class" })).toThrow("belongs on a method");
 });
+
+test("a direct call of a method with @ShardBy takes its key", async () => {
+  class Rooms {
+    @ShardBy("room")
+    async visit(room: string, next?: string): Promise<string> {
+      return next === undefined ? room : await this.visit(next);
+    }
+  }
+  expect(await new Rooms().visit("a", "b")).toBe("b");
+  await expect(new Rooms().visit("a", "a")).rejects.toThrow('visit("a") -> visit("a")');
+  expect(() => new Rooms().visit(undefined as never)).toThrow("as room, found undefined");
+});

@@ -1,7 +1,7 @@
 import type { HandlerDecorator, MethodOptions, Requirements } from "cell";
 import { CellError } from "../lib/base/mod.ts";
 import { type DecoratorName, decoratorOptions } from "../lib/schema/mod.ts";
-import { addMethodOptions, assertOptions } from "../lib/service/mod.ts";
+import { addMethodOptions, assertOptions, keyedMethod } from "../lib/service/mod.ts";
 
 /** Makes a method of the default class the handler of an event. Throws INVALID_ARGUMENT for options that cannot be. */
 export function EventHandler(...args: [event: string, options?: Omit<MethodOptions, "on">]): HandlerDecorator {
@@ -25,15 +25,21 @@ function decorator(name: DecoratorName, args: readonly unknown[]): HandlerDecora
   if (typeof options === "string") throw new CellError("INVALID_ARGUMENT", options);
   assertOptions(`@${name}`, options);
   const mark = (value: unknown): unknown => {
-    if (typeof value === "function") addMethodOptions(value, options);
+    if (typeof value !== "function") return value;
+    if (options.shardBy !== undefined) return keyedMethod(value, options);
+    addMethodOptions(value, options);
     return value;
   };
   return (target, context, descriptor) => {
     const kind = (context as Partial<DecoratorContext> | undefined)?.kind;
     // With `experimentalDecorators` a field's value is out of reach. The options that were read from the source count then.
-    if (typeof context === "string") return void mark((descriptor as PropertyDescriptor | undefined)?.value);
+    if (typeof context === "string") {
+      const property = descriptor as PropertyDescriptor | undefined;
+      if (property?.value !== undefined) property.value = mark(property.value);
+      return;
+    }
     if (kind === "field") return mark;
-    if (kind === "method") return void mark(target);
+    if (kind === "method") return mark(target);
     throw new CellError("INVALID_ARGUMENT", `@${name} belongs on a method of the default-exported class`);
   };
 }

@@ -3,6 +3,7 @@ import { promisify } from "node:util";
 import { tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
 import { afterLease, syncPaths } from "../changes/mod.ts";
+import { isKeyPath } from "../watch/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import type { PathListener } from "./folder_context.ts";
 import { runSteps } from "./steps.ts";
@@ -36,6 +37,8 @@ export class DiskSync implements PathListener {
   #running = new Set<string>();
   /** Each database's count of file events (`events`) when the last fsync of its main file began. */
   readonly #syncedEvents = new WeakMap<TrackedFile, number>();
+  /** The same for the writes to the log of a key's database. */
+  readonly #syncedLogWrites = new WeakMap<TrackedFile, number>();
   #hasRenamed = false;
   #overflows = -1;
   #last: Promise<unknown> = Promise.resolve();
@@ -95,10 +98,17 @@ export class DiskSync implements PathListener {
   /** Most commits write only the log. The main file is skipped then, because even a clean file's sync flushes the disk. */
   async #syncDatabase(file: TrackedFile): Promise<void> {
     const { tracked } = this;
+    // Keys are opened and closed all the time. Only SQLite writes them, so a close or a checkpoint hides no other write.
+    const isKey = isKeyPath(file.path);
+    const { walWrites } = file;
+    const hasSyncedWal = isKey && !file.isReplaced && this.#syncedLogWrites.get(file) === walWrites;
     // The log comes first, because a checkpoint moves commits from there to the main file.
-    for (const suffix of ["-wal", "-journal"]) await syncLog(tracked.folder, file.path + suffix);
+    for (const suffix of hasSyncedWal ? ["-journal"] : ["-wal", "-journal"]) {
+      await syncLog(tracked.folder, file.path + suffix);
+    }
+    if (isKey) this.#syncedLogWrites.set(file, walWrites);
     tracked.drain();
-    const { events } = file;
+    const events = isKey ? file.writes : file.events;
     if (!file.isReplaced && this.#syncedEvents.get(file) === events) return;
     await syncWithin(tracked.folder, file.path);
     this.#syncedEvents.set(file, events);

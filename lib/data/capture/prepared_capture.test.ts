@@ -1,5 +1,7 @@
+import { Database } from "bun:sqlite";
 import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
+import { KEYS_FOLDER } from "../../host/home/mod.ts";
 import { FileTable, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
@@ -37,4 +39,33 @@ describe.if(process.platform === "linux").each(["before", "after"])("just %s a t
     expect(copy.reader.table.checksum).toBe((await scanFolder(next.path)).checksum);
     expect(opened.mock.calls.map(([path]) => path).filter((path) => path.startsWith("kept"))).toEqual([]);
   });
+});
+
+test.if(process.platform === "linux")("a takeover opens only those databases of keys that have a log", async () => {
+  using former = new CapturedFolder();
+  fs.mkdirSync(`${former.path}/${KEYS_FOLDER}`);
+  for (const name of ["kept", "logged", "later"]) {
+    using database = new Database(`${former.path}/${KEYS_FOLDER}/${name}`);
+    database.run("PRAGMA journal_mode = WAL; CREATE TABLE notes (text)");
+  }
+  const [next, other] = [former.newCopy(new FileTable()), former.newCopy(new FileTable())];
+  for (const copy of [next, other]) await copy.pull();
+  using logged = new Database(`${next.path}/${KEYS_FOLDER}/logged`);
+  logged.run("INSERT INTO notes VALUES ('logged')");
+  using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => [] });
+  await prepared.list();
+
+  using opened = spyOn(ConfinedFolder.prototype, "at");
+  using capture = await prepared.open(() => {});
+  const copy = new TestCopy(other.path, capture.reader(other.reader.table.clone()));
+  await copy.pull();
+  using later = new Database(`${next.path}/${KEYS_FOLDER}/later`);
+  later.run("INSERT INTO notes VALUES ('later')");
+  await copy.pull();
+  await capture.syncToDisk();
+  expect(opened.mock.calls.filter(([path]) => path.includes("kept"))).toEqual([]);
+  for (const name of ["logged", "later"]) {
+    using copied = new Database(`${copy.path}/${KEYS_FOLDER}/${name}`);
+    expect(copied.query("SELECT text FROM notes").values()).toEqual([[name]]);
+  }
 });

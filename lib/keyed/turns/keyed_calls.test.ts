@@ -117,6 +117,13 @@ test("of two calls that each need the other's key, one fails and the other ends"
   expect(await first).toBe("b");
 });
 
+test("a decorator around a keyed method is no cycle", async () => {
+  const decorator = (key: unknown) => direct("inner", key as string, () => key);
+  const { fn, takeTurn } = servedKeyed("outer", decorator, ([key]) => key as string, true);
+  await using pair = connect({ outer: unary([STRING], UNKNOWN, fn, { takeTurn }) });
+  expect(await pair.client.call("outer", ["a"])).toBe("a");
+});
+
 test("a synchronous direct call returns its value, or throws if the key is taken", async () => {
   expect(direct("count", "a", () => 5) as unknown).toBe(5);
   const held = direct("hold", "a", () => Promise.resolve());

@@ -1,7 +1,7 @@
 import { CellError, toCellError } from "../../base/mod.ts";
 import { currentActiveCall, currentTurns, type Handler, type HandlerOptions } from "../../rpc/mod.ts";
 import { KeyQueues, keyText, type Turn } from "./key_queue.ts";
-import { isThenable, KeyedRun } from "./keyed_run.ts";
+import { currentRun, isThenable, KeyedRun } from "./keyed_run.ts";
 
 type Method = (...args: unknown[]) => unknown;
 type KeyOf = (args: readonly unknown[]) => string;
@@ -9,12 +9,18 @@ type KeyOf = (args: readonly unknown[]) => string;
 const queues = new KeyQueues();
 /** The functions that are not declared `async`, but have returned a promise. Their callers can wait. */
 const promising = new WeakSet<Method>();
+/** The turns that a decorator has not passed on to its keyed method yet. */
+const decorated = new WeakSet<Turn>();
 
-/** Returns the function and the option with which a server runs the requests of a keyed method in turns. */
+/**
+ * Returns the function and the option with which a server runs the requests of a keyed method in turns. `mayBeDecorated`
+ * says that `fn` may be a decorator's wrapper around the keyed method, whose direct call is then no cycle.
+ */
 export function servedKeyed(
   method: string,
   fn: Method,
   keyOf: KeyOf,
+  mayBeDecorated = false,
 ): Pick<Handler, "fn"> & Required<Pick<HandlerOptions, "takeTurn">> {
   return {
     takeTurn(call, args) {
@@ -32,6 +38,7 @@ export function servedKeyed(
     },
     fn(this: unknown, ...args: unknown[]) {
       const turn = currentActiveCall()!.turn as Turn;
+      if (mayBeDecorated) decorated.add(turn);
       return runTurn(turn, fn, this, args);
     },
   };
@@ -54,6 +61,8 @@ export function callUnheld(key: string, fn: Method, self: unknown, args: unknown
  * its caller would take the promise for its result, so it then throws FAILED_PRECONDITION.
  */
 export function callKeyed(method: string, key: string, fn: Method, self: unknown, args: unknown[]): unknown {
+  const run = currentRun();
+  if (run?.key === key && !run.isOver && decorated.delete(run.turn!)) return fn.apply(self, args);
   const canWait = fn.constructor.name === "AsyncFunction" || promising.has(fn);
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const call = currentActiveCall();

@@ -1,22 +1,28 @@
+import { CellError } from "../../base/mod.ts";
 import {
   callKey,
   eventKey,
   type Handling,
   type KeyedService,
+  type KeyPath,
+  keyPathOf,
   type Method,
   type WrittenOptions,
 } from "../../schema/mod.ts";
 import { dataOwner } from "../process/mod.ts";
 import type { Companion, CompanionContext, ServedHandler } from "../server/mod.ts";
-import { keyOfCall, setKeyPath } from "./key_of_call.ts";
-import { addMethodOptions } from "./method_options.ts";
+import { parameterNames, setKeyPath } from "./key_of_call.ts";
+import { addMethodOptions, methodOptionsOf } from "./method_options.ts";
 
 type Callable = (...args: unknown[]) => unknown;
 
 /** The user's function behind each wrapper. */
 const wrapped = new WeakMap<object, Callable>();
-/** The served name of each wrapper, and whether its schema has a stream. */
-const served = new WeakMap<object, { readonly name: string; readonly hasStreams: boolean }>();
+/** What the schema says of each served wrapper. */
+const served = new WeakMap<
+  object,
+  { readonly name: string; readonly path: KeyPath | undefined; readonly hasStreams: boolean }
+>();
 let hasDatabase = false;
 
 /** Records that this process has declared a `keyedDatabase`, so that a direct call of an event handler takes its key. */
@@ -25,19 +31,26 @@ export function noteKeyedDatabase(): void {
 }
 
 /** Returns the function that stands for a method with `shardBy`. It takes the key of a call that is made in this process. */
-export function keyedMethod(fn: object, options: WrittenOptions): Callable {
-  const own = fn as Callable;
+export function keyedMethod(fn: object, given: WrittenOptions): Callable {
+  const own = wrapped.get(fn) ?? fn as Callable;
+  let writtenPath: KeyPath | undefined;
   function keyed(this: unknown, ...args: unknown[]): unknown {
+    // A decorator may have added options since.
+    const options = methodOptionsOf(keyed)!;
     if (options.on !== undefined && !hasDatabase) return own.apply(this, args);
-    const key = options.on === undefined ? keyOfCall(keyed, fn, options.shardBy!, args) : eventKey(options, args[0])!;
+    const { on, shardBy = "", ranges } = options;
+    const path = on === undefined ? served.get(keyed)?.path ?? (writtenPath ??= pathInText(own, shardBy)) : undefined;
+    const key = path
+      ? checkedKey(path, args, shardBy)
+      : eventKey({ shardBy, ...ranges && { ranges: [...ranges] } }, args[0])!;
     const { name, hasStreams } = served.get(keyed) ??
       { name: own.name || "method", hasStreams: args.some((value) => Symbol.asyncIterator in Object(value)) };
     const isStream = hasStreams || own.constructor.name === "AsyncGeneratorFunction";
     return isStream ? turns().callUnheld(key, own, this, args) : turns().callKeyed(name, key, own, this, args);
   }
   wrapped.set(keyed, own);
-  addMethodOptions(keyed, options);
-  return keyed;
+  addMethodOptions(keyed, { ...methodOptionsOf(fn), ...given });
+  return Object.defineProperties(keyed, { name: { value: own.name }, length: { value: own.length } });
 }
 
 /** Makes the requests of a method take turns by their key, if it has one. Workflows have their own order. */
@@ -56,11 +69,26 @@ export function withTurns(
   if (!isKeyed) return { ...companion, ...handler };
   const keyOf = (args: readonly unknown[]): string => path ? callKey(path, args) : eventKey(handling!, args[0])!;
   const hasStreams = resultStream === true || params.some(({ stream }) => stream);
-  served.set(handler.fn, { name, hasStreams });
+  served.set(handler.fn, { name, path, hasStreams });
   const own = wrapped.get(handler.fn) ?? handler.fn as Callable;
   if (hasStreams) return { ...handler, ...companion, fn: turns().servedUnheld(own, keyOf) };
-  const { fn, takeTurn } = turns().servedKeyed(name, own, keyOf);
+  const { fn, takeTurn } = turns().servedKeyed(name, own, keyOf, !wrapped.has(handler.fn));
   return { ...handler, ...companion, fn, options: { ...handler.options, takeTurn } };
+}
+
+/** Finds the key among the parameters of a function that no schema describes. A decorated method has a computed name. */
+function pathInText(fn: Callable, shardBy: string): KeyPath {
+  return keyPathOf(shardBy, parameterNames(String(fn).replace(/^[\w\s*]*\[.*?\](?=\()/s, "method")));
+}
+
+/** Nothing has checked the arguments of a direct call. All calls without a key would share the database of "undefined". */
+function checkedKey(path: KeyPath, args: readonly unknown[], shardBy: string): string {
+  const value = path.reduce((found: unknown, step) => (found as Record<string, unknown> | undefined)?.[step], args);
+  if (["string", "number", "bigint"].includes(typeof value)) return String(value);
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `calling a method with shardBy: expected text, a number or a bigint as ${shardBy}, found ${typeof value}`,
+  );
 }
 
 async function openDatabases({ folder, log }: CompanionContext): Promise<Companion> {
