@@ -3,13 +3,12 @@ import { type AgentClient, connectToOwner } from "../../lib/service/agent_client
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { localTime } from "../options/time.ts";
-import { stdoutStyle } from "../terminal/color.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
 
-const COLUMNS: readonly Column[] = [{ title: "KEY", align: "left" }, { title: "SIZE", align: "right" }];
+/** The width of the column of sizes. It comes first, because a table would pad every line to the longest key. */
+const SIZE_WIDTH = 9;
 
 /** Parses the value of `--key`. One in double quotes is JSON, because a shell cannot pass every string. */
 export function parseKey(word: string): string {
@@ -36,9 +35,7 @@ export async function showKeys(service: string, isJson: boolean): Promise<void> 
     .sort((one, other) => compareText(one.key, other.key));
   if (isJson) return await printJson({ service, keys });
   if (keys.length === 0) return say(`no key of ${service} has a database`);
-  await printLines(
-    titledTable(COLUMNS, keys.map(({ key, bytes }) => [shownKey(key), formatSize(bytes)]), stdoutStyle()),
-  );
+  await printLines(keys.map(({ key, bytes }) => `${formatSize(bytes).padStart(SIZE_WIDTH)}  ${shownKey(key)}`));
 }
 
 /** Restores one key, and reports it. */
