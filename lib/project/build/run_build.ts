@@ -267,12 +267,13 @@ function start(
   return { child, ended };
 }
 
-/** For a package that needs a newer Python, pip ends with "No matching distribution", which does not say whose Python. */
+/** For a package that needs another Python, pip ends with "No matching distribution", which does not say whose Python. */
 function adviceAfter(commandText: string): string {
   const advice = "Correct the cause that it has printed, and repeat this command";
   const python = / --python-version[= ](\d+\.\d+)/.exec(commandText)?.[1];
   if (python === undefined) return advice;
-  return `${advice}. If a package needs a newer Python than ${python}, install that on the nodes, or use an image`;
+  return `${advice}. If a package needs a newer or older Python than ${python}, install that on the nodes and name it in ` +
+    "command, as in python3.13, or use an image";
 }
 
 async function readLines(stream: ReadableStream<Uint8Array>, onLine: (line: string) => void): Promise<void> {
