@@ -17,7 +17,7 @@ async function effectsOn(node: ClusterNode): Promise<string[]> {
   );
 }
 
-function untilState(node: ClusterNode, id: string, state: string): Promise<void> {
+function untilState(node: ClusterNode, id: string, state: string): Promise<unknown> {
   return until(async () => await node.call("orders", "state", id) === state, `the order ${id} to be ${state}`);
 }
 

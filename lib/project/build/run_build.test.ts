@@ -60,7 +60,7 @@ test("a failed install names the Python for which it ran", async () => {
   await using place = new TestHome();
   const build = [["false", "pip", "install", "django", "--target=vendor", "--python-version=3.11"]];
   const folder = dirname(place.write("shop/cell.toml", `[cell]\nbuild = ${JSON.stringify(build)}`));
-  expect((await rejection(buildHere(readBuild(folder, SILENT), SILENT))).message).toContain("newer Python than 3.11");
+  expect((await rejection(buildHere(readBuild(folder, SILENT), SILENT))).message).toContain("older Python than 3.11");
 });
 
 test.each([".", "src", "../other"])("pip's target cannot be %s", async (target) => {
