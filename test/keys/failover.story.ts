@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
-import { type ClusterNode, TestCluster, until, untilAnswered } from "../harness/mod.ts";
+import { type ClusterNode, CommandMachine, lacksSsh, SshServer, TestCluster, until, untilAnswered } from "../harness/mod.ts";
 import { ROOMS } from "./rooms_service.ts";
 
 const isSkipped = process.platform !== "linux";
@@ -87,6 +87,15 @@ story("one key is listed, pulled, restored and deleted from another node, withou
   expect(await keys()).toEqual([LONG, "events", "lobby"]);
   expect(await pids()).toEqual(before);
 });
+
+test.skipIf(isSkipped || lacksSsh())("a laptop lists and pulls a key through a follower", async () => {
+  using ssh = SshServer.of(other);
+  await using laptop = new CommandMachine();
+  const remote = (...args: string[]) => laptop.cell(["data", ...args, "--remote", "vps"], { env: ssh.env });
+  expect((await remote("rooms", "--keys")).stdout).toContain("lobby");
+  expect(await remote("pull", "--key", "lobby", "rooms", "here")).toMatchObject({ exit: 0 });
+  expect(textsIn(join(laptop.folder, "here", "lobby.sqlite"))).toEqual(["old"]);
+}, 5 * MINUTE);
 
 story("after the owner's loss each key has its answered writes, its restore and its deletion", async () => {
   await until(async () => {

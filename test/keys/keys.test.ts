@@ -1,7 +1,6 @@
 import { expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { MINUTE } from "../../lib/base/mod.ts";
 import { ClusterNode, untilAnswered } from "../harness/mod.ts";
 import { RELAY, ROOMS } from "./rooms_service.ts";
 
@@ -33,7 +32,7 @@ test("under cell run each key has a database that outlasts a crash, and a cycle 
   node.start(["run", path]);
   expect([await read("a"), await read("b")]).toEqual([["one"], []]);
   expect(readdirSync(join(node.folder, "project"))).toEqual(["rooms.ts"]);
-}, 2 * MINUTE);
+});
 
 test("a test calls keyed methods directly, and leaves no database in the project", async () => {
   await using node = new ClusterNode("node");
@@ -42,4 +41,4 @@ test("a test calls keyed methods directly, and leaves no database in the project
   const cwd = join(node.folder, "project");
   expect((await node.ok(["test"], { cwd })).stderr).toContain("1 pass");
   expect(readdirSync(cwd, { recursive: true }).sort()).toEqual(["rooms.test.ts", "rooms.ts"]);
-}, 2 * MINUTE);
+});

@@ -126,7 +126,7 @@ test("the number of open databases is bounded, and one that was closed has its r
   resolve();
   await running;
   expect(["0", "1", "running", "unfinished"].map(keys.read)).toEqual([[0], [1, "again"], [1], [1]]);
-}, 120_000);
+});
 
 test("a use during the closing keeps the database open, and a later closing merges all rows", async () => {
   const path = join(root, "retired");
