@@ -37,7 +37,6 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/tutorials/domain_and_cluster",
   "test/tutorials/replacing_the_vps",
   "test/upgrade",
-  "test/workflows/sleep_wakeups",
   "test/year",
   // Wrongly granted access
   "test/agent/idle_heartbeats",

@@ -1,7 +1,7 @@
 /** Deploys and rollbacks that would break unfinished runs. */
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { MINUTE } from "../../lib/base/mod.ts";
-import { type ClusterNode, TestCluster } from "../harness/mod.ts";
+import { type ClusterNode, CommandMachine, lacksSsh, SshServer, TestCluster } from "../harness/mod.ts";
 import { type Cell, ORDERS, untilRun } from "./runs_fixture.ts";
 
 setDefaultTimeout(5 * MINUTE);
@@ -77,4 +77,16 @@ test("an application's deploy and rollback are checked too", async () => {
   await expectRefusal(["rollback", "./shop"], "1 unfinished run");
   await pi.ok(["rollback", "./shop", "--yes"]);
   expect(await finishRun("carts", "b")).toContain("charge");
+});
+
+test.skipIf(lacksSsh())("a laptop sees the runs of a stage, and its deploy is refused", async () => {
+  using ssh = SshServer.of(pi);
+  await using laptop = new CommandMachine();
+  const remote: Cell = (args) => laptop.cell([...args, "--stage", "test", "--remote", "vps"], { env: ssh.env });
+  const deploy = (source: string) => remote(["deploy", laptop.write("orders.ts", source)]);
+  expect(await deploy(ORDERS)).toMatchObject({ exit: 0 });
+  await remote(["call", "orders", "order", "staged"]);
+  await untilRun(remote, "staged", "waiting");
+  expect((await cell(["runs", "orders"])).stdout).not.toContain("staged");
+  expect(await deploy(RENAMED)).toMatchObject({ exit: 1, stderr: expect.stringContaining("1 unfinished run") });
 });

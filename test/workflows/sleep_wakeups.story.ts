@@ -14,7 +14,6 @@ const listener = Bun.serve({
 });
 
 const TIMERS = `
-import { EventEmitter } from "node:events";
 import { method, signal, sleep, step } from "cell";
 const tell = async (word: string): Promise<void> => void await fetch("${listener.url}" + word);
 const go = signal<void>("go");
@@ -29,8 +28,8 @@ export const timer = method({ shardBy: "id", workflow: true, retries: 0 }, async
   });
 });
 export const onPing = method({ on: "ping" }, async (): Promise<void> => void await timer("published", 0));
-// The worker defers the handlers that process.once adds until it has stopped.
-const onStop = (handle: () => void) => void EventEmitter.prototype.once.call(process, "SIGTERM", handle);
+// The worker defers the handlers that process.on adds until it has stopped.
+const onStop = (handle: () => void) => void Object.getPrototypeOf(process).on.call(process, "SIGTERM", handle);
 /** Starts a run that no heartbeat can report, since the worker has been told to stop. */
 export const startAtStop = (id: string): void => onStop(() => void timer(id, 2000));
 export async function startAndDieAtStop(id: string): Promise<void> {

@@ -25,7 +25,12 @@ async function secondsWaited(
     stepped: { after: () => Promise.resolve(void second++) },
     ended: new AbortController().signal,
   };
-  const wait = new FailoverWait({ fleet: fleet as unknown as Fleet, isHere: () => false, isElsewhere: () => false, wake: mock() });
+  const wait = new FailoverWait({
+    fleet: fleet as unknown as Fleet,
+    isHere: () => false,
+    isElsewhere: () => false,
+    wake: mock(),
+  });
   const error = await wait.untilRunning("notes").catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ code: "FAILED_PRECONDITION" });
   return second;
@@ -61,7 +66,12 @@ test("a wait notices an instance at once, and does not compute a plan for each p
     stepped: { after: () => Promise.resolve(void polls++) },
     ended: new AbortController().signal,
   };
-  await new FailoverWait({ fleet: fleet as unknown as Fleet, isHere: () => false, isElsewhere: () => polls >= 100, wake: mock() })
+  await new FailoverWait({
+    fleet: fleet as unknown as Fleet,
+    isHere: () => false,
+    isElsewhere: () => polls >= 100,
+    wake: mock(),
+  })
     .untilRunning("notes");
   expect(polls).toBe(100);
   expect(fleet.plan.mock.calls.length).toBeLessThan(10);
