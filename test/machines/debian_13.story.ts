@@ -40,7 +40,7 @@ describe.skipIf(lacksGuest())("on Debian 13", () => {
     writeDockerfile(vps, "tail /dev/zero");
     const { stderr } = await vps.run([BINARY, "deploy", "./built", ...vps.remote]);
     expect(stderr).toMatch(/it needs more than the .* of memory/);
-    await vps.shell("! dmesg | grep global_oom");
+    await vps.shell("dmesg >kernel.log; ! grep global_oom kernel.log");
     expect(await vps.shell("cell exec built -- wget -qO- 127.0.0.1:8080 </dev/null")).toBe("999\n");
   });
 
