@@ -124,10 +124,10 @@ pwrite(f, b"row", 500000); assert libc.fdatasync(f) == 0`);
       'pwrite(d, b"x", 0)',
       'write(s, b"x")',
       'writev(dup(d), [b"x"])',
-      'pwritev(f, [b"x"], 0, RWF_DSYNC)',
-      'pwritev(f, [b"x"], 0, RWF_SYNC)',
+      'pwritev2(f, b"x", 0, RWF_DSYNC)',
+      'pwritev2(f, b"x", 0, RWF_SYNC)',
       "sendfile(d, log, 0, 1)",
-      "copy_file_range(log, d, 1, 0)",
+      "copy_file_range(log, d, 1, 0, 0)",
     ];
     for (const step of synchronous) {
       await python.run('pwrite(f, b"x", 0); write(f, b"x"); fsync(f)');

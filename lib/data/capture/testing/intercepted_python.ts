@@ -12,6 +12,14 @@ import ctypes, json, mmap, signal, sys, threading
 from os import *
 libc = ctypes.CDLL(None, use_errno=True)
 libc.mmap.restype = ctypes.c_void_p
+# A Python that was built against an old C library lacks these.
+RWF_DSYNC, RWF_SYNC = 2, 4
+def pwritev2(fd, data, offset, flags):
+    vector = (ctypes.c_void_p * 2)(ctypes.cast(ctypes.c_char_p(data), ctypes.c_void_p), len(data))
+    assert libc.pwritev2(fd, vector, 1, ctypes.c_long(offset), flags) >= 0
+def copy_file_range(source, target, count, *offsets):
+    start, end = [ctypes.byref(ctypes.c_long(offset)) for offset in offsets] or [None, None]
+    assert libc.copy_file_range(source, start, target, end, ctypes.c_size_t(count), 0) >= 0
 def create(name, size=1000000):
     fd = open(name, O_RDWR | O_CREAT)
     pwrite(fd, urandom(size), 0)

@@ -10,7 +10,10 @@ export async function checkProperty<Values>(
   options: Omit<SeedOptions, "regressions">,
   property: fc.Property<Values>,
 ): Promise<void> {
-  await fc.assert(property, { numRuns: Number(process.env["CELL_SEEDS"] ?? options.count) }).catch((cause: unknown) => {
+  const numRuns = Number(process.env["CELL_SEEDS"] ?? options.count);
+  // Without a run, every property would hold.
+  if (!(numRuns >= 1)) throw new Error(`CELL_SEEDS: expected a count of at least 1, found ${numRuns}`);
+  await fc.assert(property, { numRuns }).catch((cause: unknown) => {
     throw new Error(`again: CELL_SEED=${RUN_SEED} bun test ${options.file} -t "${options.test}"`, { cause });
   });
 }
