@@ -12,6 +12,9 @@ const FOR_DEVELOPMENT = {
   Dockerfile: "FROM golang",
   "compose.yml": { services: { web: { build: ".", volumes: [".:/src"], command: "air" } } },
 };
+const PNPM = { "package.json": { scripts: { start: "node a.js" }, dependencies: { a: "1" } }, "pnpm-lock.yaml": "" };
+const NEST = { "package.json": { scripts: { start: "nest start", build: "nest build" } }, "drizzle.config.ts": "" };
+const SQLX = { "Cargo.toml": '[package]\nname = "shop"', "src/main.rs": 'SqlitePool::connect(a); sqlx::query!("")' };
 const SUBCOMMAND = 'cobra.Command{\nUse: "serve",\n}\ncmd.Flags().IntP("port", "p", 80, "")\nhttp.ListenAndServe(a)';
 const README = "```\ndocker run -p 5432:5432 -v a:/pg postgres\n```\n```sh\ndocker run -p 80:8088 \\\n" +
   "  -e DB=/data/a.db -e KEY=hidden -v ./a:/data -v a.ini:/etc/a.ini -v b:/b:ro ann/shop:1\n```";
@@ -166,6 +169,32 @@ test.each<[string, Files, string[], string?]>([
     "admin/index.php": "",
     ".htaccess": "RewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule ^.*$ /go.php [L]",
   }, ["= '/go.php';"]],
+  ["pnpm has yet to be told which scripts may run", PNPM, ["must pnpm-lock.yaml", "pnpm approve-builds"]],
+  ["pnpm has been told", { ...PNPM, "pnpm-workspace.yaml": "allowBuilds:\n  esbuild: true" }, ["!approve-builds"]],
+  ["the build script names the files that it writes", {
+    "package.json": {
+      scripts: { start: "node dist/main", build: "nest build && tailwindcss -i a.css -o ./assets/dist/a.css -o ../b" },
+    },
+  }, ['files = ["dist assets/dist/a.css"]']],
+  ["a file beside src moves the output of Nest", NEST, ['command = ["node dist/src/main"]', 'files = ["dist"]']],
+  ["unless it is excluded", { ...NEST, "tsconfig.build.json": { exclude: ["*.config.ts"] } }, ['"node dist/main"']],
+  ["PHP's code names its database", { "index.php": "", "db.php": "$a = new mysqli('localhost');" }, [
+    "must db.php The program needs MariaDB",
+  ]],
+  ["also through PDO", { "index.php": 'new PDO("pgsql:host=localhost")' }, ["cell add postgres"]],
+  ["but not if it also knows SQLite", { "index.php": 'new PDO($far ? "mysql:host=a" : "sqlite:$file")' }, [
+    "!cell add",
+  ]],
+  ["Quarkus has its own drivers", { "pom.xml": "quarkus-jdbc-postgresql", "src/main/java/A.java": "" }, [
+    "cell add postgres",
+  ]],
+  ["Go that needs a .env gets an empty one", { ...GO, "env.go": "if err := godotenv.Load(); err != nil {" }, [
+    "test -e .env || touch .env && exec .cell-build/bin/shop",
+  ]],
+  ["so does Rust", { "Cargo.toml": '[package]\nname = "shop"', "src/main.rs": "dotenvy::dotenv()?;" }, ["touch .env"]],
+  ["unless it ignores the error", { ...GO, "env.go": "_ = godotenv.Load()" }, ["!touch"]],
+  ["sqlx needs a database to compile, and creates no file", SQLX, ["sqlx database setup", "?mode=rwc"]],
+  ["unless the project has seen to that", { ...SQLX, ".sqlx/a.json": "", "src/a.rs": "create_if_missing" }, ["!must"]],
   ["a PHP site lies in www", { "www/index.php": "", "lib/a.php": "" }, ["-t www", "!must"]],
   ["its Dockerfile wins", { "www/index.php": "", Dockerfile: "FROM php\nCOPY www ." }, ["dockerfile:Dockerfile"]],
 ])("%s", (_, files, parts, from = undefined) => expectParts(importFiles(root, files, from), parts));

@@ -26,6 +26,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/home_stage/storm",
   "test/images/burning_node",
   "test/images/kept_files",
+  "test/keys",
   "test/machines",
   "test/recipes",
   "test/release/newest",
@@ -37,6 +38,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/tutorials/domain_and_cluster",
   "test/tutorials/replacing_the_vps",
   "test/upgrade",
+  "test/workflows",
   "test/year",
   // Wrongly granted access
   "test/agent/idle_heartbeats",

@@ -123,6 +123,8 @@ test.each<[string, Files, string, RegExp]>([
   ["postgres", { "pyproject.toml": '"sqlmodel", "psycopg[binary]"' }, "DATABASE_URL", /^postgresql\+psycopg:/],
   ["postgres", { "Pipfile": "sqlalchemy asyncpg", "a.py": "create_async_engine" }, "DATABASE_URL", /asyncpg:[^?]*$/],
   ["postgres", { "pom.xml": "org.springframework.boot" }, "SPRING_DATASOURCE_URL", /^jdbc:postgresql:[^@]*$/],
+  ["postgres", { "pom.xml": "io.quarkus" }, "QUARKUS_DATASOURCE_JDBC_URL", /^jdbc:postgresql:[^@]*$/],
+  ["mariadb", { "pom.xml": "io.quarkus quarkus-jdbc-mariadb" }, "QUARKUS_DATASOURCE_JDBC_URL", /^jdbc:mariadb:/],
   ["mariadb", { "requirements.txt": "sqlalchemy\nPyMySQL\n# mysqlclient" }, "DATABASE_URL", /^mysql\+pymysql:/],
   ["mariadb", { "go.mod": "github.com/go-sql-driver/mysql" }, "DATABASE_URL", /^app:.*@tcp\(.*\)\/app\?/],
   ["mariadb", { "Gemfile": 'gem "mysql2"' }, "DATABASE_URL", /^mysql2:/],
@@ -136,6 +138,11 @@ test.each<[string, Files, string, RegExp]>([
 
 test.each<[Files, RegExp[]]>([
   [{ "app.js": "process.env.DATABASE_URL" }, []],
+  [{ "app.js": "process.env.STORE", ".env": "STORE=postgres://localhost/a" }, []],
+  [{ "pom.xml": "io.quarkus", "src/main/resources/import.sql": "CREATE TABLE a" }, []],
+  [{ "app.js": "process.env.DATABASE_URL", "sql/a.sql": "USE a;\nCREATE TABLE a" }, [/no tables.*remove its lines/]],
+  [{ "app.js": "process.env.DATABASE_URL; read('a.sql')", "a.sql": "CREATE TABLE a" }, []],
+  [{ "app.js": "process.env.DATABASE_URL", "migrations/1.sql": "CREATE TABLE a" }, []],
   [{ "app.js": "// DATABASE_URL" }, [/no code of shop that reads DATABASE_URL/]],
   [{ "requirements.txt": "Django", "shop/settings.py": "DATABASES = {}" }, [/dj-database-url/, /psycopg\[binary\]/]],
   [{ "app.js": "process.env.DB_HOST" }, [/no variable for the password/, /connection use DB_PORT/]],

@@ -2,11 +2,12 @@ import { basename, join } from "node:path";
 import { attempting } from "../../base/mod.ts";
 import { parseToml, type TomlTable, valueAt } from "../../host/toml/mod.ts";
 import type { ProjectFolder } from "../proposal/mod.ts";
-import { commandOf } from "./command_line.ts";
 import { embeddedAssets } from "./embedded_assets.ts";
+import { commandWithEnvFile } from "./needed_env_file.ts";
 import { outsideDataTodos } from "./outside_data.ts";
 import { BUILD_FOLDER, type Language, type Recipe, when } from "./recipe.ts";
 import { portTodos, readSources, settingsOf } from "./sources.ts";
+import { sqlxTodos } from "./sqlx.ts";
 import { writtenPaths } from "./written_paths.ts";
 
 const WEB_CRATE = /^(?:\[dependencies\.)?(?:axum|actix-web|rocket|warp|hyper|poem|salvo|tide|tiny_http|loco-rs)\b/m;
@@ -62,9 +63,10 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
     ]],
     buildComment:
       "Cargo builds for this machine. Because of {platform}, a deploy refuses nodes that cannot run the result.",
-    command: line === undefined
-      ? [...when(isRocket, "env", "ROCKET_ADDRESS={host}", "ROCKET_PORT={port}"), program]
-      : commandOf(line),
+    ...commandWithEnvFile(
+      line ?? (isRocket ? `env ROCKET_ADDRESS={host} ROCKET_PORT={port} ${program}` : program),
+      sources,
+    ),
     files: [program],
     exclude: ["target", ...assets.exclude],
     data: writtenPaths(project, withSettings),
@@ -75,6 +77,7 @@ function recipe(project: ProjectFolder, given?: string): Recipe | undefined {
         ...portTodos(sources, LISTENS, 'format!("127.0.0.1:{}", std::env::var("PORT").unwrap())', FIXED_PORT),
       ),
       ...outsideDataTodos(withSettings),
+      ...sqlxTodos(project, sources),
       ...when(given === undefined && others.length > 0, {
         text: `Only ${main.name} is deployed, and none of ${
           others.join(", ")
