@@ -1,5 +1,5 @@
 import type { WorkflowShape } from "../schema/mod.ts";
-import type { Misfit, RunFilter, RunSummary, RunView, StepView } from "../service/agent_api/mod.ts";
+import type { Misfit, RunFilter, RunSummary, RunView, StepView } from "./run_views.ts";
 
 export type { Misfit, RunFilter, RunSummary, RunView, StepView };
 

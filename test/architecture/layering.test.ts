@@ -159,7 +159,7 @@ test("a folder with a mod.ts is imported through it, except by an import() withi
     if (folder === undefined || isWithin(from, folder) || target === `${folder}/mod.ts`) return false;
     // The dashboard's page is checked without Bun's types, which the rest of the agent's API needs.
     if (from === "lib/gateway/dashboard/overview_types.ts" && target.endsWith("/findings_api.ts")) return false;
-    if (from === "lib/gateway/dashboard/run_types.ts" && target.endsWith("/runs_api.ts")) return false;
+    if (from === "lib/gateway/dashboard/run_types.ts" && target.endsWith("/run_views.ts")) return false;
     // Through the mod.ts, a lazy import would load the whole part.
     return !(isLazy && moduleOf(from) === moduleOf(target));
   });

@@ -1,4 +1,4 @@
-import type { RunView, StepView } from "../../service/agent_api/runs_api.ts";
+import type { RunView, StepView } from "../../workflow/run_views.ts";
 
 export type { RunView, StepView };
 
