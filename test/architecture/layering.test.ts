@@ -11,6 +11,7 @@ const LAYERS = [
   ["lib/schema", "lib/net", "lib/image"],
   ["lib/shm"],
   ["lib/rpc"],
+  ["lib/workflow", "lib/keyed"],
   ["lib/service"],
   ["lib/codegen", "lib/package", "lib/store", "lib/state"],
   ["lib/project", "lib/cluster"],
