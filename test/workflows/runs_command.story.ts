@@ -39,7 +39,8 @@ test("runs are listed, shown, retried and cancelled, and a failed one is reporte
   const health = await pi.cell(["health", "--all"]);
   expect(health).toMatchObject({ exit: 1, stdout: expect.stringContaining("orders: 2 runs have failed") });
   for (const text of [list, health.stdout, (await pi.ok(["runs", "orders", HOSTILE])).stdout]) {
-    expect(text).not.toMatch(/\x1b|^key/m);
+    expect(text).not.toContain("\x1b");
+    expect(text).not.toContain("\nkey");
   }
 
   const refusals: [string[], string][] = [

@@ -49,7 +49,7 @@ export async function openCompanions(
       return companion.requests[request]!(...args as never[]);
     },
     runSummary: () =>
-      companions.find(({ requests }) => "runSummary" in requests)?.requests["runSummary"]!() as RunSummary | undefined,
+      companions.flatMap(({ requests }) => requests["runSummary"] ?? [])[0]?.() as RunSummary | undefined,
     stop: async (drained, graceMs) =>
       void await Promise.all([drained, ...companions.map((one) => one.stop(drained, graceMs))]),
   };
