@@ -25,6 +25,7 @@ test("a worker's answer has to have the declared type, and is cut to the limit",
   const server = createServer({
     schema: { ...PROCESS_SCHEMA, methods: {} },
     handlers: {},
+    instance: "orders",
     manage: () => answer,
     originOf: () => ({ isSandboxed: false }) as never,
   });
