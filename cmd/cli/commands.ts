@@ -246,12 +246,6 @@ const SERVICES: readonly Row[] = [
     load: () => import("../setup/setup.ts"),
   },
   {
-    usage: "upgrade",
-    summary: "bring every node to this version of Cell",
-    remote: "option",
-    load: () => import("../upgrade/upgrade.ts"),
-  },
-  {
     usage: "import [FOLDER]",
     summary: "write cell.toml for an existing project",
     operands: ["file"],
@@ -320,6 +314,12 @@ const NODE: readonly Row[] = [
     summary: "check what this machine and home lack",
     remote: "server",
     load: () => import("../node/doctor.ts"),
+  },
+  {
+    usage: "upgrade",
+    summary: "bring every node to this version of Cell",
+    remote: "option",
+    load: () => import("../upgrade/upgrade.ts"),
   },
   {
     usage: "backup FILE | --to PLACE",
