@@ -1,4 +1,4 @@
-import { afterEach, expect, test } from "bun:test";
+import { afterEach, expect, setSystemTime, test } from "bun:test";
 import { CellError, DAY } from "../base/mod.ts";
 import { EXECUTIONS_MAX } from "./engine.ts";
 import { CRASHES_MAX, STEPS_MAX } from "./execution.ts";
@@ -71,6 +71,7 @@ test("results keep their types, and are the same in the first execution as in la
     5n,
     2n ** 80n,
     bytes,
+    new Float32Array(bytes.buffer, 8, 2),
     Buffer.from("a"),
     new Map([[1, new Set(["x"])]]),
     undefined,
@@ -85,7 +86,7 @@ test("results keep their types, and are the same in the first execution as in la
   await service.start("a");
   await service.advance(1);
   expect(seen).toStrictEqual([{ value }, { value }]);
-  expect(service.engine.table.stepsOf(1).find(({ name }) => name === "values")!.outcome!.length).toBeLessThan(300);
+  expect(service.engine.table.stepsOf(1).find(({ name }) => name === "values")!.outcome!.length).toBeLessThan(400);
 });
 
 test("a step is retried with the same once, and then throws into the workflow", async () => {
@@ -150,6 +151,22 @@ test("a race has the same winner after both sides have ended", async () => {
   expect(winners).toEqual(["time", "time", "time", "time"]);
 });
 
+test("times and signals that came while the service was down count in their order", async () => {
+  const named = (name: string, promise: Promise<unknown>): Promise<string> => promise.then(() => name, () => `no ${name}`);
+  service = new TestService(() =>
+    Promise.all([
+      Promise.race([named("long", sleep("long", "30m")), named("short", sleep("short", "15m"))]),
+      named("late", wait("late", "15m")),
+      Promise.race([named("approved", wait("approved")), named("rejected", wait("rejected"))]),
+    ])
+  );
+  await service.start("a");
+  await service.advance(0);
+  setSystemTime(Date.now() + DAY);
+  await Promise.all(["late", "rejected", "approved"].map((signal) => service.send("a", signal)));
+  expect(await service.result("a")).toEqual(["short", "no late", "rejected"]);
+});
+
 test("a run that awaits something else beside a wait goes on", async () => {
   const other = Promise.withResolvers<void>();
   service = new TestService(async () => {
@@ -170,6 +187,10 @@ test("a run that awaits something else beside a wait goes on", async () => {
 test.each<[string, () => Promise<unknown>, string]>([
   ["a repeated name", async () => void await Promise.all([1, 2].map(() => step("ship", () => {}))), "In a loop"],
   ["a step within a step", () => step("outer", () => step("inner", () => {})), "within another step"],
+  ["a wait beside one that has lost a race", async () => {
+    await Promise.race([wait("paid"), step("remind", () => {})]);
+    await wait("paid");
+  }, "would take the signal"],
   ["a bad duration", () => sleep("pause", "soon"), 'such as "3d"'],
   [
     "a result that is no data",

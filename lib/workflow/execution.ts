@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { CellError, durationMsOf, jsonText } from "../base/mod.ts";
 import { isTransient } from "../rpc/mod.ts";
-import { retryDelayMs, STEP_NAME_LENGTH_MAX, type WorkflowShape } from "../schema/mod.ts";
+import { ONE_WAIT_ADVICE, retryDelayMs, STEP_NAME_LENGTH_MAX, type WorkflowShape } from "../schema/mod.ts";
 import { attempt, onceOf, type StepFunction } from "./attempt.ts";
-import type { RunRow, RunTable, StepRow } from "./run_table.ts";
+import type { RunRow, RunTable, SignalRow, StepRow } from "./run_table.ts";
 import { patternOf, sleepName, waitName } from "./step_names.ts";
 import { decodeError, decodeValue, encodeError, encodeValue } from "./values.ts";
+import { WaitingSteps } from "./waiting_steps.ts";
 
 /** The maximum number of steps, sleeps and waits of a run. Each execution replays all of them. */
 export const STEPS_MAX = 10_000;
@@ -68,8 +69,9 @@ interface Ready {
 export class Execution {
   readonly #steps: Map<string, StepRow>;
   readonly #usedNames = new Set<string>();
-  /** The steps that wait for a time or a signal, each with the function that makes it look again. */
-  readonly #waiting = new Map<StepRow, () => void>();
+  readonly #waiting: WaitingSteps;
+  /** The number of waits for each signal so far, and whether the workflow still lacks the outcome of the last. */
+  readonly #waits = new Map<string, { readonly count: number; isOpen: boolean }>();
   readonly #ready: Ready[] = [];
   #attempts = 0;
   /** The latest of `StepRow.begun` and `StepRow.ended`. */
@@ -90,6 +92,7 @@ export class Execution {
     this.#steps = new Map(steps.map((step) => [step.name, step]));
     this.#position = steps.reduce((latest, { begun, ended }) => Math.max(latest, ended ?? begun), 0);
     this.#pauses = run.pauses;
+    this.#waiting = new WaitingSteps((name) => host.table.firstSignal(run.key, name));
   }
 
   /** Calls the function, unless its release lacks a step that the run has stored. */
@@ -118,7 +121,7 @@ export class Execution {
     const dueAtMs = timeOf(until);
     if (dueAtMs === undefined) return this.fail(`sleep: expected a name and ${TIME_RULE}, found ${String(until)}`);
     return this.#perform(sleepName(name), dueAtMs, async (step) => {
-      while (!isDue(step)) await this.#pause(step);
+      await this.#pause(step);
       this.#endStep(step, "done", encodeValue(undefined, name));
     });
   }
@@ -126,27 +129,29 @@ export class Execution {
   wait(signal: string, timeout: unknown): Promise<unknown> {
     const dueAtMs = timeout === undefined ? null : timeOf(timeout);
     if (dueAtMs === undefined) return this.fail(`wait: expected ${TIME_RULE}, found ${String(timeout)}`);
-    let count = 1;
-    while (this.#usedNames.has(waitName(signal, count))) count++;
-    const waited = this.#perform(waitName(signal, count), dueAtMs, async (step) => {
-      let value: string | undefined;
-      while ((value = this.host.table.takeSignal(this.run.key, signal)) === undefined && !isDue(step)) {
-        await this.#pause(step);
+    const earlier = this.#waits.get(signal);
+    if (earlier?.isOpen) {
+      return this.fail(`an earlier wait for ${signal} has not ended, and would take the signal. ${ONE_WAIT_ADVICE}`);
+    }
+    const wait = { count: (earlier?.count ?? 0) + 1, isOpen: true };
+    this.#waits.set(signal, wait);
+    const waited = this.#perform(waitName(signal, wait.count), dueAtMs, async (step) => {
+      const sent = await this.#pause(step, signal);
+      if (sent === undefined) {
+        const error = new CellError("DEADLINE_EXCEEDED", `the signal ${signal} did not come in time`);
+        return this.#endStep(step, "failed", encodeError(error));
       }
-      if (value !== undefined) return this.#endStep(step, "done", value);
-      const error = new CellError("DEADLINE_EXCEEDED", `the signal ${signal} did not come in time`);
-      this.#endStep(step, "failed", encodeError(error));
+      this.host.table.deleteSignal(sent.id);
+      this.#endStep(step, "done", sent.value);
     });
-    // A workflow may begin to wait, and await the promise only after other steps.
-    waited.catch(() => {});
+    // This also handles a timeout, since a workflow may await the promise only after other steps.
+    const close = (): void => void (wait.isOpen = false);
+    waited.then(close, close);
     return waited;
   }
 
   /** Makes the waiting steps look again, because a signal has come or a time has passed. */
   poke(): void {
-    if (this.#ending !== undefined) return;
-    for (const lookAgain of this.#waiting.values()) lookAgain();
-    this.#waiting.clear();
     this.#scheduleTurn();
   }
 
@@ -219,10 +224,7 @@ export class Execution {
   async #attemptUntilEnded(step: StepRow, fn: StepFunction): Promise<void> {
     if (step.state === "running") this.#afterCrash(step);
     while (step.ended === null && this.#ending === undefined) {
-      if (step.dueAtMs !== null && !isDue(step)) {
-        await this.#pause(step);
-        continue;
-      }
+      if (step.dueAtMs !== null) await this.#pause(step);
       this.#attempts++;
       try {
         await this.#attempt(step, fn);
@@ -281,9 +283,10 @@ export class Execution {
     this.#endStep(step, "done", text);
   }
 
-  #pause(step: StepRow): Promise<void> {
+  #pause(step: StepRow, signal?: string): Promise<SignalRow | undefined> {
     if (!this.#steps.has(step.name)) this.#store(step, {});
-    return new Promise((resolve) => this.#waiting.set(step, resolve));
+    this.#scheduleTurn();
+    return this.#waiting.add(step, signal);
   }
 
   #endStep(step: StepRow, state: "done" | "failed", outcome: string): void {
@@ -324,9 +327,9 @@ export class Execution {
       this.#scheduleTurn();
       return this.#ready.sort((a, b) => b.step.ended! - a.step.ended!).pop()!.deliver();
     }
-    if (this.#waiting.size === 0) return;
-    const times = [...this.#waiting.keys()].flatMap(({ dueAtMs }) => dueAtMs ?? []);
-    const dueAtMs = times.length === 0 ? null : Math.min(...times);
+    if (this.#waiting.isEmpty) return;
+    if (this.#waiting.resumeEarliest(Date.now())) return this.#scheduleTurn();
+    const { dueAtMs } = this.#waiting;
     if (this.#attempts === 0) this.#end("paused", { kind: "waiting", pauses: ++this.#pauses, dueAtMs });
     else if (dueAtMs !== null) this.#cancelTimer = this.host.setTimer(dueAtMs, () => this.poke());
   }
@@ -343,8 +346,4 @@ function timeOf(until: unknown): number | undefined {
   const nowMs = Date.now();
   const durationMs = durationMsOf(until instanceof Date ? until.getTime() - nowMs : until);
   return durationMs === undefined ? undefined : Math.min(Math.ceil(nowMs + durationMs), Number.MAX_SAFE_INTEGER);
-}
-
-function isDue({ dueAtMs }: StepRow): boolean {
-  return dueAtMs !== null && dueAtMs <= Date.now();
 }

@@ -46,6 +46,7 @@ export interface StepRow extends Omit<StepView, "error"> {
 /** A row of `signals`: one that no run has taken yet. */
 export interface SignalRow {
   readonly id: number;
+  readonly sentAtMs: number;
   readonly value: string;
 }
 
@@ -118,12 +119,13 @@ export class RunTable {
     this.journal.write("INSERT INTO signals VALUES (NULL, ?, ?, ?, ?)", key, name, nowMs, value);
   }
 
-  /** Removes the oldest signal of a name and key, and returns its value. */
-  takeSignal(key: string, name: string): string | undefined {
-    const sql = "SELECT id, value FROM signals WHERE key = ? AND name = ? ORDER BY id LIMIT 1";
-    const signal = this.journal.get<SignalRow>(sql, key, name);
-    if (signal !== undefined) this.journal.write("DELETE FROM signals WHERE id = ?", signal.id);
-    return signal?.value;
+  /** The oldest signal of a name and key. */
+  firstSignal(key: string, name: string): SignalRow | undefined {
+    return this.journal.get("SELECT * FROM signals WHERE key = ? AND name = ? ORDER BY id LIMIT 1", key, name);
+  }
+
+  deleteSignal(id: number): void {
+    this.journal.write("DELETE FROM signals WHERE id = ?", id);
   }
 
   /** Deletes some of the expired runs and signals. Returns whether there were any. It writes nothing otherwise. */
@@ -142,7 +144,7 @@ export class RunTable {
     for (const { key } of runs) this.journal.write(`DELETE FROM signals WHERE key = ? AND ${isUnwanted}`, key);
     const sql = `SELECT id FROM signals WHERE sentAtMs < ? AND ${isUnwanted} LIMIT ?`;
     const signals = this.journal.all<SignalRow>(sql, ...limits);
-    for (const { id } of signals) this.journal.write("DELETE FROM signals WHERE id = ?", id);
+    for (const { id } of signals) this.deleteSignal(id);
     return runs.length + signals.length > 0;
   }
 }

@@ -6,14 +6,13 @@ import { CellError, type Code, MIB, orElse, toCellError } from "../base/mod.ts";
 export const VALUE_LENGTH_MAX: number = 4 * MIB;
 const MESSAGE_LENGTH_MAX = 2000;
 
-// Without these, a view of a few bytes would store its whole buffer, with whatever else lies in it.
-const REDUCERS = {
-  Buffer: (value: unknown): unknown => Buffer.isBuffer(value) && [value.toString("base64")],
-  Bytes: (value: unknown): unknown => value instanceof Uint8Array && [value.toBase64()],
-};
-const REVIVERS = {
-  Buffer: ([text]: [string]): Buffer => Buffer.from(text, "base64"),
-  Bytes: ([text]: [string]): Uint8Array => Uint8Array.fromBase64(text),
+const REDUCERS = { Buffer: (value: unknown): unknown => Buffer.isBuffer(value) && [value.toString("base64")] };
+const REVIVERS = { Buffer: ([text]: [string]): Buffer => Buffer.from(text, "base64") };
+/** Otherwise a view of a few bytes would store its whole buffer, with whatever else lies in it. */
+const viewInfo: typeof defaultStringifyOperations.viewInfo = (value) => {
+  const { buffer, byteOffset, byteLength, ...others } = defaultStringifyOperations.viewInfo(value);
+  const own: unknown = buffer.slice(byteOffset, byteOffset + byteLength);
+  return { ...others, buffer: own, byteOffset: 0, byteLength, bufferByteLength: byteLength };
 };
 /** The result of a call may carry the fields of a newer release under a symbol, which is no reason to refuse it. */
 const shapeOf: typeof defaultStringifyOperations.shapeOf = (value) => {
@@ -33,7 +32,7 @@ interface StoredError {
 export function encodeValue(value: unknown, what: string): string {
   let text: string;
   try {
-    text = stringify(value, REDUCERS, { operations: { shapeOf } });
+    text = stringify(value, REDUCERS, { operations: { shapeOf, viewInfo } });
   } catch (error) {
     const place = error instanceof DevalueError && error.path !== "" ? ` at ${error.path}` : "";
     const kind = error instanceof DevalueError ? Object(error.value).constructor?.name : undefined;

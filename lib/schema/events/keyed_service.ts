@@ -12,6 +12,9 @@ export type RunState = typeof RUN_STATES[number];
 /** The maximum length of the name of a step, a sleep or a signal. */
 export const STEP_NAME_LENGTH_MAX = 256;
 
+/** The way out for a workflow in which a wait loses a race, and another wait for its signal follows. */
+export const ONE_WAIT_ADVICE = 'Use a timeout, as in wait("1h"), or call wait once and race that promise again';
+
 /** What the runs of a workflow store, as far as its source shows. */
 export interface WorkflowShape {
   /** The arguments, as a tuple. */

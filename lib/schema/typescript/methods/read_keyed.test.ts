@@ -80,6 +80,13 @@ test.each([
     'const f = method({ shardBy: "id", workflow: true }, (id: string) => {}); export const g = () => {};',
     "is no method",
   ],
+  [
+    `const paid = signal("paid");
+    export const f = method({ shardBy: "id", workflow: true }, async (id: string) => {
+      for (let day = 0; day < 3; day++) await Promise.race([paid.wait(), sleep("day " + day, "1d")]);
+    });`,
+    "if this wait loses the race",
+  ],
 ])("%s is refused", async (source, message) => {
   await expect(readOnce(source)).rejects.toThrow(message);
 });

@@ -1,5 +1,5 @@
 import type ts from "typescript";
-import { type EventType, eventTypeOf, type WorkflowShape } from "../../events/mod.ts";
+import { type EventType, eventTypeOf, ONE_WAIT_ADVICE, type WorkflowShape } from "../../events/mod.ts";
 import { convertType } from "../convert/convert_type.ts";
 import { DefinitionTable } from "../convert/definition_table.ts";
 import { UnionChecks } from "../convert/union_checks.ts";
@@ -29,6 +29,10 @@ export function readSteps(
       context.problems.add({ path: fn, node: call, depth: 0 }, message, "");
       continue;
     }
+    if (fn === "wait" && isRacedInLoop(context, call)) {
+      const message = `if this wait loses the race, it takes the signal that the next one waits for. ${ONE_WAIT_ADVICE}`;
+      context.problems.add({ path: fn, node: call, depth: 0 }, message, "");
+    }
     const pattern = PREFIXES[fn] + patternOf(context, fn === "wait" ? signalNameOf(context, call) : call.arguments[0]);
     const type = resultOf(context, call);
     const owner = context.compiler.findAncestor(call, (node) => workflows.includes(node as ts.CallExpression));
@@ -39,6 +43,16 @@ export function readSteps(
     }
   }
   return found.map((steps) => Object.fromEntries([...steps.keys()].sort().map((name) => [name, steps.get(name)!])));
+}
+
+/** Whether a call stands within `Promise.race` or `Promise.any`, and that within a loop of the same function. */
+function isRacedInLoop({ compiler }: ReadContext, call: ts.Node): boolean {
+  const around = (start: ts.Node, holds: (node: ts.Node) => boolean): ts.Node | undefined =>
+    compiler.findAncestor(start, (node) => compiler.isFunctionLike(node) ? "quit" : holds(node));
+  const isRace = (node: ts.Node): boolean =>
+    compiler.isCallExpression(node) && ["Promise.race", "Promise.any"].includes(node.expression.getText());
+  const race = around(call, isRace);
+  return race !== undefined && around(race, (node) => compiler.isIterationStatement(node, false)) !== undefined;
 }
 
 /** The first argument of the `signal(...)` that a call of `wait` belongs to, if the source shows it. */
