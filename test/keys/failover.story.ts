@@ -5,7 +5,15 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
-import { type ClusterNode, CommandMachine, lacksSsh, SshServer, TestCluster, until, untilAnswered } from "../harness/mod.ts";
+import {
+  type ClusterNode,
+  CommandMachine,
+  lacksSsh,
+  SshServer,
+  TestCluster,
+  until,
+  untilAnswered,
+} from "../harness/mod.ts";
 import { ROOMS } from "./rooms_service.ts";
 
 const isSkipped = process.platform !== "linux";

@@ -43,7 +43,7 @@ const writes: Case = {
     // workerd closes idle connections, so each round has a new client.
     const workerd = (): Promise<LoadClient> => startCaller(single.homes[0]!, port, "http_client.ts");
     context.progress("creating the databases");
-    for (const client of [alone, copied, await workerd()]) await touchKeys(client, keys);
+    await Promise.all([alone, copied, await workerd()].map((client) => touchKeys(client, keys)));
     const got = await takeTurns(ROUNDS, {
       alone: () => alone.callsPerSecond(CALLERS, ROUND_MS),
       copied: () => copied.callsPerSecond(CALLERS, ROUND_MS),

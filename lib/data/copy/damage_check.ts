@@ -12,6 +12,8 @@ import { isKeyPath } from "../watch/mod.ts";
 
 /** For how long even an urgent check reads every file. */
 const READ_ALL_MS = 2 * SECOND;
+/** The databases of more keys than this cannot be read in that time, so an urgent check does not begin to. */
+const READ_ALL_KEYS_MAX = 5000;
 
 /**
  * Compares a follower's files with its table. Only reading finds a fault of the disk, but with a cold cache it takes
@@ -47,7 +49,8 @@ export class DamageCheck {
     const readsAllUntilMs = performance.now() + READ_ALL_MS;
     let isWhole = true;
     const skips = (entry: FileEntry): boolean => {
-      const isHurried = pace() === "urgent" && performance.now() > readsAllUntilMs;
+      const isOneOfMany = isKeyPath(entry.path) && this.table.entries.size > READ_ALL_KEYS_MAX;
+      const isHurried = pace() === "urgent" && (isOneOfMany || performance.now() > readsAllUntilMs);
       const isSkipped = pace() === "cancelled" || (isHurried && this.#isUntouched(entry));
       isWhole &&= !isSkipped;
       return isSkipped;
