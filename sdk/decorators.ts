@@ -26,7 +26,7 @@ function decorator(name: DecoratorName, args: readonly unknown[]): HandlerDecora
   assertOptions(`@${name}`, options);
   const mark = (value: unknown): unknown => {
     if (typeof value !== "function") return value;
-    if (options.shardBy !== undefined) return keyedMethod(value, options);
+    if ("shardBy" in options) return keyedMethod(value, options);
     addMethodOptions(value, options);
     return value;
   };
