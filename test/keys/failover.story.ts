@@ -115,7 +115,7 @@ story("after the owner's loss each key has its answered writes, its restore and 
   expect(await untilAnswered(() => read("lobby"), "the new owner", 2 * MINUTE)).toEqual(["old", "last"]);
   expect(await keys()).not.toContain("../a\0");
   expect(await read(LONG)).toEqual(["old"]);
-  expect(await other.call<number>("rooms", "count", String(FILLED))).toBe(2 * FILLED);
+  expect(await other.call<number>("rooms", "count", String(FILLED), "--timeout", "2m")).toBe(2 * FILLED);
 });
 
 story("a key of a stopped service is deleted too", async () => {

@@ -22,12 +22,13 @@ export const loop = method({ shardBy: "room" }, async (room: string): Promise<un
 });
 export const again = method({ shardBy: "room" }, (room: string): Promise<string[]> => read(room));
 export const unkeyed = (): string[] => texts();
-export const fill = (count: number, text: string): void => {
-  for (let room = 0; room < count; room++) post("filled-" + room, text);
+// These loops yield, because a worker that blocks for seconds on a busy machine loses its lease.
+export const fill = async (count: number, text: string): Promise<void> => {
+  for (let room = 0; room < count; room++) await new Promise(setImmediate).then(() => post("filled-" + room, text));
 };
 export const count = async (rooms: number): Promise<number> => {
   let sum = 0;
-  for (let room = 0; room < rooms; room++) sum += (await read("filled-" + room)).length;
+  for (let room = 0; room < rooms; room++) sum += (await new Promise(setImmediate).then(() => read("filled-" + room))).length;
   return sum;
 };
 `;
