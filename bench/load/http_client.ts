@@ -15,27 +15,41 @@ interface Exchange {
   resolve(answer: string): void;
 }
 
-const idle: Bun.Socket<Exchange>[] = await Promise.all(Array.from({ length: CONNECTIONS }, () =>
-  Bun.connect<Exchange>({
+const idle: Bun.Socket<Exchange | undefined>[] = [];
+
+function connect(): Promise<Bun.Socket<Exchange | undefined>> {
+  return Bun.connect<Exchange | undefined>({
     hostname: "127.0.0.1",
     port: Number(process.argv[2]),
     socket: {
       data(socket, bytes): void {
-        const answer = socket.data.received += bytes.toString("latin1");
-        if (!answer.includes("}")) return;
+        const exchange = socket.data!;
+        const answer = exchange.received += bytes.toString("latin1");
+        // An error's answer need not be JSON.
+        if (!answer.includes("}") && answer.startsWith("HTTP/1.1 200")) return;
+        socket.data = undefined;
         idle.push(socket);
-        socket.data.resolve(answer);
+        exchange.resolve(answer);
+      },
+      // workerd closes a connection that seems idle, also when it has stalled itself.
+      close(socket): void {
+        if (socket.data !== undefined) send(socket.data.resolve);
+        else if (idle.includes(socket)) idle.splice(idle.indexOf(socket), 1);
       },
     },
-  })));
+  });
+}
+
+function send(resolve: Exchange["resolve"], socket = idle.pop()): void {
+  if (socket === undefined) return void connect().then((opened) => send(resolve, opened));
+  socket.data = { received: "", resolve };
+  socket.write(REQUEST);
+}
+
+idle.push(...await Promise.all(Array.from({ length: CONNECTIONS }, connect)));
 
 await answerWithCalls<string>({
-  call: () =>
-    new Promise((resolve) => {
-      const socket = idle.pop()!;
-      socket.data = { received: "", resolve };
-      socket.write(REQUEST);
-    }),
+  call: () => new Promise((resolve) => send(resolve)),
   check(answer): void {
     if (!answer.startsWith("HTTP/1.1 200") || !answer.includes("World")) throw new Error(`the answer was ${answer}`);
   },
