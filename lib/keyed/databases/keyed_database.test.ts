@@ -164,3 +164,18 @@ test("a restore and a delete wait for the key's call, and no log of the old data
   expect(keys.names()).toEqual(["source.key1"]);
   await expect(databases.replace("a", "delete")).rejects.toThrow('the key "a" has no database');
 });
+
+test("a write that is not read to its end keeps no later write from its commit", async () => {
+  await using keys = open();
+  keys.inKey("a", () => keys.db().query("INSERT INTO notes VALUES (1), (2) RETURNING text").iterate().next());
+  keys.add("a", 3);
+  const copy = join(keys.folder, "after-a-crash");
+  for (const suffix of ["", "-wal"]) copyFileSync(keyPath(keys.folder, "a") + suffix, copy + suffix);
+  using database = new Database(copy);
+  expect(database.query("SELECT text FROM notes").values().flat()).toEqual([1, 2, 3]);
+});
+
+test("foreign keys are enforced", async () => {
+  await using keys = open(["CREATE TABLE users (name PRIMARY KEY); CREATE TABLE notes (text REFERENCES users)"]);
+  expect(() => keys.add("a", "nobody")).toThrow("FOREIGN KEY");
+});

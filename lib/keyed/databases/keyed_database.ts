@@ -1,6 +1,6 @@
 import { Database } from "bun:sqlite";
 import { CellError, SECOND, succeeds } from "../../base/mod.ts";
-import { checkedMigrations, endTransaction, liveRun, prepareDatabase } from "../declaration/mod.ts";
+import { checkedMigrations, endTransaction, hasUnfinishedWrite, liveRun, prepareDatabase } from "../declaration/mod.ts";
 import { type KeyAction, keyPath, replaceKeyFile } from "../files/mod.ts";
 import { type KeyedRun, withKeyHeld } from "../turns/mod.ts";
 import { DatabasePool, type PoolOptions } from "./database_pool.ts";
@@ -65,7 +65,10 @@ export class KeyedDatabases {
     run.onEnd = () => {
       try {
         // A transaction that is open when a stream ends may be that of the key's running call.
-        if (!file.isClosed && (run.turn !== undefined || file.users === 1)) endTransaction(file.database, run.key);
+        if (file.isClosed || (run.turn === undefined && file.users > 1)) return;
+        endTransaction(file.database, run.key);
+        // Closing ends the statement, which commits it.
+        if (hasUnfinishedWrite(file.database)) pool.close(run.key);
       } finally {
         pool.release(run.key, file);
       }

@@ -1,5 +1,5 @@
 import type { Database } from "bun:sqlite";
-import { CellError } from "../../base/mod.ts";
+import { CellError, succeeds } from "../../base/mod.ts";
 import { currentRun, type KeyedRun, keyText } from "../turns/mod.ts";
 import { migrate } from "./migrate.ts";
 
@@ -25,6 +25,8 @@ export function liveRun(): KeyedRun {
 /** Migrates a database that has just been opened, and keeps the service from closing it. */
 export function prepareDatabase(database: Database, migrations: readonly string[], key: string): Database {
   migrate(database, migrations, key);
+  // A migration cannot set this, because it runs in a transaction. One that rebuilds a table needs it off.
+  database.run("PRAGMA foreign_keys = ON");
   return Object.defineProperties(database, {
     close: { value: refuseToClose },
     [Symbol.dispose]: { value: refuseToClose },
@@ -37,6 +39,14 @@ export function endTransaction(database: Database, key: string): void {
   database.run("ROLLBACK");
   const message = `a call of the key ${keyText(key)} has left a transaction open, which was rolled back. Commit it`;
   throw new CellError("FAILED_PRECONDITION", message);
+}
+
+/**
+ * Whether a statement that writes was not read to its end, as with `iterate` and RETURNING. SQLite then commits nothing,
+ * although it reports no transaction.
+ */
+export function hasUnfinishedWrite(database: Database): boolean {
+  return !succeeds(() => database.run("SAVEPOINT probe; RELEASE probe"));
 }
 
 function refuseToClose(): never {
