@@ -152,7 +152,8 @@ test("a race has the same winner after both sides have ended", async () => {
 });
 
 test("times and signals that came while the service was down count in their order", async () => {
-  const named = (name: string, promise: Promise<unknown>): Promise<string> => promise.then(() => name, () => `no ${name}`);
+  const named = (name: string, promise: Promise<unknown>): Promise<string> =>
+    promise.then(() => name, () => `no ${name}`);
   service = new TestService(() =>
     Promise.all([
       Promise.race([named("long", sleep("long", "30m")), named("short", sleep("short", "15m"))]),
@@ -219,6 +220,16 @@ test("no step begins before the copies have the earlier results, and their absen
   service.durable = () => undefined;
   await service.advance(1000);
   expect(effects).toEqual(["charge a"]);
+});
+
+test("a step is not stored as done before the copies have what it wrote to other files", async () => {
+  let writes = 0;
+  service = new TestService(() => step("write", () => ++writes));
+  service.otherWrites = () =>
+    writes === 1 ? Promise.reject(new CellError("UNAVAILABLE", "no copy is in sync")) : undefined;
+  await service.start("a");
+  await service.elapse(10, 1000);
+  expect(await service.result("a")).toBe(2);
 });
 
 test("a full disk refuses new runs, and the others go on when there is room", async () => {

@@ -22,6 +22,8 @@ export interface EngineOptions extends JournalOptions {
   readonly clock: Clock;
   /** Resolves when the copies have all committed writes. */
   durable(): Promise<void> | undefined;
+  /** See `ExecutionHost.otherWrites`. */
+  otherWrites(): Promise<void> | undefined;
   /** Runs a function without the asynchronous context of the caller, which a later execution would not have. */
   detach(run: () => void): void;
   onFailedRun(run: RunRow, thrown: unknown): void;
@@ -62,10 +64,12 @@ export class Engine implements ExecutionHost {
 
   /** Starts a run unless its key has one, and returns the run's state. Throws INVALID_ARGUMENT and UNAVAILABLE. */
   async start(workflow: string, key: string, args: readonly unknown[]): Promise<RunState> {
+    const stored = encodeValue(args, `an argument of ${workflow}`);
+    await this.otherWrites();
     this.#assertTakes(key);
     let run = this.table.find(workflow, key);
     if (run === undefined) {
-      run = this.table.insert(workflow, key, encodeValue(args, `an argument of ${workflow}`), Date.now());
+      run = this.table.insert(workflow, key, stored, Date.now());
       this.#executeOrQueue(run, true);
     }
     await this.journal.saved();
@@ -74,8 +78,10 @@ export class Engine implements ExecutionHost {
 
   /** Keeps a signal for the runs of a key, and lets them look for it. Throws like `start`, and RESOURCE_EXHAUSTED. */
   async send(key: string, signal: string, value: unknown): Promise<void> {
+    const stored = encodeValue(value, `the signal ${signal}`);
+    await this.otherWrites();
     this.#assertTakes(key);
-    this.table.keepSignal(key, signal, encodeValue(value, `the signal ${signal}`), Date.now());
+    this.table.keepSignal(key, signal, stored, Date.now());
     for (const run of this.table.activeOf(key)) {
       this.#executions.get(run.id)?.poke();
       if (run.state !== "waiting") continue;
@@ -167,6 +173,10 @@ export class Engine implements ExecutionHost {
     await this.options.durable();
   }
 
+  otherWrites(): Promise<void> | undefined {
+    return this.options.otherWrites();
+  }
+
   onEnd({ run }: Execution, ending: Ending): void {
     this.#executions.delete(run.id);
     // `#onRollback` handles a failure.
@@ -190,6 +200,7 @@ export class Engine implements ExecutionHost {
       case "done":
         return this.table.end(run.id, "done", ending.result, Date.now());
       case "failed":
+        for (const name of ending.unhandled ?? []) this.table.markUnhandled(run.id, name);
         this.table.end(run.id, "failed", encodeError(ending.thrown), Date.now());
         return this.options.onFailedRun(run, ending.thrown);
       case "waiting":

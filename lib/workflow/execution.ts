@@ -4,7 +4,7 @@ import { isTransient } from "../rpc/mod.ts";
 import { ONE_WAIT_ADVICE, retryDelayMs, STEP_NAME_LENGTH_MAX, type WorkflowShape } from "../schema/mod.ts";
 import { attempt, onceOf, type StepFunction } from "./attempt.ts";
 import type { RunRow, RunTable, SignalRow, StepRow } from "./run_table.ts";
-import { patternOf, sleepName, waitName } from "./step_names.ts";
+import { laterPatternOf, patternOf, sleepName, waitName } from "./step_names.ts";
 import { decodeError, decodeValue, encodeError, encodeValue } from "./values.ts";
 import { WaitingSteps } from "./waiting_steps.ts";
 
@@ -26,7 +26,7 @@ export interface WorkflowDefinition {
 /** How an execution ends. After "stopped", the journal already says what becomes of the run. */
 export type Ending =
   | { readonly kind: "done"; readonly result: string }
-  | { readonly kind: "failed"; readonly thrown: unknown }
+  | { readonly kind: "failed"; readonly thrown: unknown; readonly unhandled?: readonly string[] }
   | { readonly kind: "waiting"; readonly pauses: number; readonly dueAtMs: number | null }
   | { readonly kind: "stopped" };
 
@@ -38,6 +38,8 @@ export interface ExecutionHost {
   setTimer(atMs: number, action: () => void): () => void;
   /** Resolves when the copies have all writes so far. */
   durable(): Promise<void>;
+  /** Resolves when the copies have all writes so far to other files than the journal. Undefined if they have. */
+  otherWrites(): Promise<void> | undefined;
   onEnd(execution: Execution, ending: Ending): void;
   /** Takes back an execution that has ended as "waiting". Returns false if the run has gone on without it. */
   resume(execution: Execution, pauses: number): boolean;
@@ -73,7 +75,10 @@ export class Execution {
   /** The number of waits for each signal so far, and whether the workflow still lacks the outcome of the last. */
   readonly #waits = new Map<string, { readonly count: number; isOpen: boolean }>();
   readonly #ready: Ready[] = [];
-  #attempts = 0;
+  /** The errors that the workflow has received since it last asked for a step, by the failed step. */
+  readonly #latestErrors = new Map<StepRow, Error>();
+  /** The number of attempts under way, and of the promises given to `during`. */
+  #busy = 0;
   /** The latest of `StepRow.begun` and `StepRow.ended`. */
   #position: number;
   #pauses: number;
@@ -98,7 +103,9 @@ export class Execution {
   /** Calls the function, unless its release lacks a step that the run has stored. */
   begin(): void {
     const { fn, shape } = this.workflow;
-    const lost = shape && this.#steps.values().find(({ name, isDeclared }) => isDeclared && !patternOf(shape, name));
+    const isLost = ({ name, pattern }: StepRow): boolean =>
+      shape !== undefined && pattern !== null && laterPatternOf(shape, name, pattern) === undefined;
+    const lost = this.#steps.values().find(isLost);
     if (lost !== undefined) {
       const advice = "Roll back and retry the run, or retry it now to go on without that step";
       return void this.fail(`the run has stored the step ${jsonText(lost.name)}, which this release lacks. ${advice}`);
@@ -150,6 +157,17 @@ export class Execution {
     return waited;
   }
 
+  /** Keeps the execution from ending until `work` has. */
+  async during<T>(work: Promise<T>): Promise<T> {
+    this.#busy++;
+    try {
+      return await work;
+    } finally {
+      this.#busy--;
+      this.#scheduleTurn();
+    }
+  }
+
   /** Makes the waiting steps look again, because a signal has come or a time has passed. */
   poke(): void {
     this.#scheduleTurn();
@@ -173,12 +191,15 @@ export class Execution {
     const problem = this.#problemWith(name);
     if (problem !== undefined) return this.fail(problem);
     this.#usedNames.add(name);
+    this.#latestErrors.clear();
     return new Promise((resolve, reject) => {
       if (!this.#mayGoOn()) return;
       this.#scheduleTurn();
       const step = this.#steps.get(name) ?? this.#newStep(name, dueAtMs);
-      const deliver = (): void =>
-        step.state === "done" ? resolve(decodeValue(step.outcome!)) : reject(decodeError(step.outcome!));
+      const deliver = (): void => {
+        if (step.state === "done") return resolve(decodeValue(step.outcome!));
+        reject(this.#latestErrors.set(step, decodeError(step.outcome!)).get(step));
+      };
       // `work` throws only if the journal or the copies fail, which is nothing that the workflow should handle.
       (step.ended === null ? work(step) : Promise.resolve()).then(
         () => void (step.ended !== null && this.#ready.push({ step, deliver })),
@@ -209,7 +230,7 @@ export class Execution {
     return {
       name,
       state: "waiting",
-      isDeclared: shape !== undefined && patternOf(shape, name) !== undefined ? 1 : 0,
+      pattern: (shape && patternOf(shape, name)) ?? null,
       attempts: 0,
       crashes: 0,
       begun: ++this.#position,
@@ -225,13 +246,7 @@ export class Execution {
     if (step.state === "running") this.#afterCrash(step);
     while (step.ended === null && this.#ending === undefined) {
       if (step.dueAtMs !== null) await this.#pause(step);
-      this.#attempts++;
-      try {
-        await this.#attempt(step, fn);
-      } finally {
-        this.#attempts--;
-        this.#scheduleTurn();
-      }
+      await this.during(this.#attempt(step, fn));
     }
   }
 
@@ -261,6 +276,8 @@ export class Execution {
         controller,
       ),
     ]);
+    const isCopied = await this.host.otherWrites()?.then(() => true, () => false) ?? true;
+    if (!isCopied) return (this.stop(), this.#store(step, { state: "waiting", attempts }));
     this.#scheduleTurn();
     if (outcome.status === "fulfilled") return this.#onResult(step, outcome.value);
     const error = encodeError(outcome.reason);
@@ -322,7 +339,14 @@ export class Execution {
 
   #takeTurn(): void {
     this.#cancelTimer?.();
-    if (this.#ending !== undefined) return this.#attempts === 0 ? this.#end("over", this.#ending) : undefined;
+    const ending = this.#ending;
+    if (ending !== undefined) {
+      if (this.#busy > 0) return;
+      return this.#end(
+        "over",
+        ending.kind === "failed" ? { ...ending, unhandled: this.#unhandled(ending.thrown) } : ending,
+      );
+    }
     if (this.#ready.length > 0) {
       this.#scheduleTurn();
       return this.#ready.sort((a, b) => b.step.ended! - a.step.ended!).pop()!.deliver();
@@ -330,8 +354,22 @@ export class Execution {
     if (this.#waiting.isEmpty) return;
     if (this.#waiting.resumeEarliest(Date.now())) return this.#scheduleTurn();
     const { dueAtMs } = this.#waiting;
-    if (this.#attempts === 0) this.#end("paused", { kind: "waiting", pauses: ++this.#pauses, dueAtMs });
+    if (this.#busy === 0) this.#end("paused", { kind: "waiting", pauses: ++this.#pauses, dueAtMs });
     else if (dueAtMs !== null) this.#cancelTimer = this.host.setTimer(dueAtMs, () => this.poke());
+  }
+
+  /**
+   * The failed steps that a retry of the failed run should repeat: those that the workflow has not seen, and those after
+   * which it has asked for no other step. Any other it has handled, and may have refunded the order that the step would
+   * now ship. The timeout of a wait is no fault, unless it is the error that was thrown.
+   */
+  #unhandled(thrown: unknown): string[] {
+    // A release that throws during the replay has not reached the steps that have handled a failure.
+    const notReached = [...this.#steps.values()].filter(({ name }) => !this.#usedNames.has(name));
+    const unseen = this.#ready.map(({ step }) => step).filter(({ state }) => state === "failed");
+    return [...unseen, ...this.#latestErrors.keys()]
+      .filter((step) => step.attempts > 0 || this.#latestErrors.get(step) === thrown)
+      .filter((step) => notReached.every(({ begun }) => begun < step.ended!)).map(({ name }) => name);
   }
 
   #end(phase: "paused" | "over", ending: Ending): void {

@@ -14,7 +14,7 @@ const TABLES = `
   CREATE INDEX due_runs ON runs (dueAtMs) WHERE dueAtMs IS NOT NULL;
   CREATE INDEX ended_runs ON runs (state, endedAtMs) WHERE endedAtMs IS NOT NULL;
   CREATE TABLE steps (
-    run INTEGER, name TEXT, state TEXT NOT NULL, isDeclared INTEGER NOT NULL, attempts INTEGER NOT NULL,
+    run INTEGER, name TEXT, state TEXT NOT NULL, pattern TEXT, attempts INTEGER NOT NULL,
     crashes INTEGER NOT NULL, begun INTEGER NOT NULL, ended INTEGER, startedAtMs INTEGER NOT NULL, dueAtMs INTEGER,
     endedAtMs INTEGER, outcome TEXT,
     PRIMARY KEY (run, name)

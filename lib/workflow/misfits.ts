@@ -3,7 +3,7 @@ import { compareStoredTypes, type EventType, type WorkflowShape } from "../schem
 import type { Engine } from "./engine.ts";
 import type { Misfit } from "./requests.ts";
 import { UNFINISHED } from "./run_table.ts";
-import { patternOf, typeOf } from "./step_names.ts";
+import { laterPatternOf, patternOf } from "./step_names.ts";
 
 /** A step of an unfinished run, or a signal that is kept for it, under the name of its wait. */
 interface Stored {
@@ -14,7 +14,7 @@ interface Stored {
 
 const STORED = `
   SELECT run, name, steps.state = 'done' AS hasValue FROM runs JOIN steps ON run = id
-  WHERE workflow = ?1 AND runs.${UNFINISHED} AND isDeclared
+  WHERE workflow = ?1 AND runs.${UNFINISHED} AND pattern IS NOT NULL
   UNION ALL
   SELECT runs.id, 'wait ' || name, 1 FROM signals JOIN runs USING (key) WHERE workflow = ?1 AND ${UNFINISHED}`;
 
@@ -35,9 +35,9 @@ export function findMisfits(engine: Engine, next: { [name: string]: WorkflowShap
 
 /** Lets a run go on in a release without some of its stored steps. */
 export function forgetLackingSteps({ journal, table }: Engine, run: number, shape: WorkflowShape | undefined): void {
-  for (const { name, isDeclared } of shape === undefined ? [] : table.stepsOf(run)) {
-    if (!isDeclared || patternOf(shape!, name) !== undefined) continue;
-    journal.write("UPDATE steps SET isDeclared = 0 WHERE run = ? AND name = ?", run, name);
+  for (const { name, pattern } of shape === undefined ? [] : table.stepsOf(run)) {
+    if (pattern === null || laterPatternOf(shape!, name, pattern) !== undefined) continue;
+    journal.write("UPDATE steps SET pattern = NULL WHERE run = ? AND name = ?", run, name);
   }
 }
 
@@ -68,9 +68,9 @@ function misfitSteps(
 function problemOf(name: string, hasValue: boolean, shape: WorkflowShape, other: WorkflowShape): string | undefined {
   const pattern = patternOf(shape, name);
   if (pattern === undefined) return undefined;
-  const type = typeOf(other, name);
-  if (type === undefined) return `the step ${jsonText(pattern)} is gone`;
-  const change = hasValue ? changeOf(shape.steps[pattern]!, type) : undefined;
+  const later = laterPatternOf(other, name, pattern);
+  if (later === undefined) return `the step ${jsonText(pattern)} is gone`;
+  const change = hasValue ? changeOf(shape.steps[pattern]!, other.steps[later]!) : undefined;
   return change && `the step ${jsonText(pattern)} has another type: ${change}`;
 }
 

@@ -12,6 +12,8 @@
  * **Invariants.**
  * - A step begins only when the copies have all earlier outcomes, and the row that says that it has begun. So no effect
  *   depends on a result that a failover could lose.
+ * - A step's outcome, a start and a signal are stored only when the copies have the service's earlier writes to other
+ *   files. Files are copied and synced one by one, so the journal could otherwise outlive a write that it has followed.
  * - A row of a run that has work to do is due. An execution that breaks off, in whatever way, leaves it so. Recovery is
  *   therefore no separate code: the timer finds the run.
  * - Outcomes reach the function in the order in which they were stored, so a `Promise.race` has the same winner in every

@@ -35,6 +35,43 @@ test("a retry repeats the step that failed the run, and not one whose failure th
   ]);
 });
 
+test("a retry repeats all steps that failed side by side, and no wait whose timeout was caught", async () => {
+  let isBroken = true;
+  const check = (): void => {
+    if (isBroken) throw new CellError("FAILED_PRECONDITION", "broken");
+  };
+  service = new TestService(async (id: string) => {
+    if (id === "steps") return await Promise.all([step("one", check), step("two", check)]);
+    return await wait("confirmed", "3d").catch(check);
+  });
+  await Promise.all([service.start("steps"), service.start("wait")]);
+  await service.advance(3 * DAY);
+  isBroken = false;
+  expect(await service.operator.retryRuns({})).toBe(2);
+  await service.advance(0);
+  expect([await service.state("steps"), await service.state("wait")]).toEqual(["done", "done"]);
+});
+
+test("a retry does not repeat a handled failure at which a broken release has thrown", async () => {
+  const effects: string[] = [];
+  const ship = (): Promise<unknown> =>
+    step("ship", () => {
+      effects.push("ship");
+      throw new CellError("NOT_FOUND", "sold out");
+    });
+  const fn = (): Promise<unknown> => ship().catch(() => step("refund", () => {})).then(() => wait("rated"));
+  service = new TestService(fn);
+  await service.start("a");
+  await service.advance(0);
+  service.restart({ fn: ship });
+  await service.send("a", "rated");
+  await expect(service.result("a")).rejects.toThrow("sold out");
+  service.restart({ fn });
+  await service.operator.retryRuns({});
+  await service.result("a");
+  expect(effects).toEqual(["ship"]);
+});
+
 test("a cancelled run stores the step under way, begins no other, and goes on only for its key", async () => {
   const [began, charged] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const effects: string[] = [];
@@ -69,7 +106,8 @@ test.each<[string, { [name: string]: EventType | undefined }, [string, number][]
   ["adds a step", { audit: TEXT }, []],
   ["changes a step that no run has stored", { ship: NUMBER }, []],
   ["no longer reads a result", { charge: VOID }, []],
-  ["computes a name", { charge: undefined, "ch*ge": TEXT }, []],
+  ["spells a computed name out", { "item *": undefined, "item 1": TEXT, "item 2": TEXT }, []],
+  ["renames a step beside a computed name", { charge: undefined, "*": TEXT }, [['the step "charge" is gone', 2]]],
   ["renames a step", { charge: undefined, pay: TEXT }, [['the step "charge" is gone', 2]]],
   ["renames the steps of a loop", { "item *": undefined, "line *": TEXT }, [['the step "item *" is gone', 2]]],
   ["renames a signal", { "wait confirmed": undefined }, [['the step "wait confirmed" is gone', 2]]],

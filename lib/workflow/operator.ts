@@ -55,14 +55,10 @@ export function operatorRequests(engine: Engine): RunRequests {
   };
 }
 
-/**
- * Resumes a run, with new attempts for its failed steps. A failure after which another step has begun stays: the
- * workflow has handled it, and may have refunded the order that the step would now ship.
- */
-function retry(engine: Engine, { id, workflow, state }: RunRow): void {
+/** Resumes a run, with new attempts for the failed steps that its workflow has not handled. */
+function retry(engine: Engine, { id, workflow }: RunRow): void {
   const { journal } = engine;
-  const unhandled = "state = 'failed' AND ended > (SELECT max(begun) FROM steps WHERE run = ?1)";
-  if (state === "failed") journal.write(`DELETE FROM steps WHERE run = ?1 AND ${unhandled}`, id);
+  journal.write("DELETE FROM steps WHERE run = ? AND state = 'failed' AND ended IS NULL", id);
   journal.write("UPDATE steps SET crashes = 0 WHERE run = ?", id);
   forgetLackingSteps(engine, id, engine.options.workflows.get(workflow)?.shape);
   const resumed = "state = 'running', dueAtMs = ?, endedAtMs = NULL, outcome = NULL";

@@ -32,11 +32,11 @@ export interface RunRow {
 
 /** A row of `steps`. */
 export interface StepRow extends Omit<StepView, "error"> {
-  /** 1 if the source of the release that began it showed its name. A library's step is not declared. */
-  isDeclared: 0 | 1;
+  /** Its name in the source of the release that began it, as in `WorkflowShape.steps`. Null for a library's step. */
+  pattern: string | null;
   /** How often its process has ended during an attempt. */
   crashes: number;
-  /** The positions of its beginning and its end among those of all steps of the run. */
+  /** The positions of its beginning and its end among those of all steps of the run. See also `markUnhandled`. */
   begun: number;
   ended: number | null;
   /** The result, or the error of the latest attempt. */
@@ -104,9 +104,14 @@ export class RunTable {
   }
 
   putStep(run: number, step: StepRow): void {
-    const { name, state, isDeclared, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome } = step;
-    const values = [name, state, isDeclared, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome];
+    const { name, state, pattern, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome } = step;
+    const values = [name, state, pattern, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome];
     this.journal.write("INSERT OR REPLACE INTO steps VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", run, ...values);
+  }
+
+  /** Marks a failed step as one that a retry of its run repeats. */
+  markUnhandled(run: number, name: string): void {
+    this.journal.write("UPDATE steps SET ended = NULL WHERE run = ? AND name = ?", run, name);
   }
 
   /** Throws RESOURCE_EXHAUSTED if the key has `KEPT_SIGNALS_MAX` of that name. */

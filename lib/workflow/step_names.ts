@@ -1,5 +1,5 @@
 /** The names under which sleeps and waits are stored, and how a stored name is found among those of a source. */
-import type { EventType, WorkflowShape } from "../schema/mod.ts";
+import type { WorkflowShape } from "../schema/mod.ts";
 
 /** The stored name of a sleep. */
 export function sleepName(name: string): string {
@@ -15,13 +15,23 @@ export function waitName(signal: string, count = 1): string {
 export function patternOf({ steps }: WorkflowShape, stored: string): string | undefined {
   const name = stored.replace(/^(wait \S+) #\d+$/, "$1");
   if (Object.hasOwn(steps, name)) return name;
-  return Object.keys(steps).filter((pattern) => matches(pattern, name)).sort((a, b) => b.length - a.length)[0];
+  return Object.keys(steps).filter((pattern) => matches(pattern, name)).sort((a, b) =>
+    constantLength(b) - constantLength(a)
+  )[0];
 }
 
-/** The type that a source gives to the result of a stored step; undefined if it has no such step. */
-export function typeOf(shape: WorkflowShape, stored: string): EventType | undefined {
-  const pattern = patternOf(shape, stored);
-  return pattern === undefined ? undefined : shape.steps[pattern];
+/**
+ * The pattern in a later source of a step that was stored under `earlier`; undefined if the step is gone. A vaguer
+ * pattern does not count, because the `*` of one computed name would hide the renaming of every other step.
+ */
+export function laterPatternOf(shape: WorkflowShape, stored: string, earlier: string): string | undefined {
+  if (Object.hasOwn(shape.steps, earlier)) return earlier;
+  const later = patternOf(shape, stored);
+  return later !== undefined && constantLength(later) >= constantLength(earlier) ? later : undefined;
+}
+
+function constantLength(pattern: string): number {
+  return pattern.replaceAll("*", "").length;
 }
 
 function matches(pattern: string, name: string): boolean {

@@ -11,7 +11,7 @@ const REVIVERS = { Buffer: ([text]: [string]): Buffer => Buffer.from(text, "base
 /** Otherwise a view of a few bytes would store its whole buffer, with whatever else lies in it. */
 const viewInfo: typeof defaultStringifyOperations.viewInfo = (value) => {
   const { buffer, byteOffset, byteLength, ...others } = defaultStringifyOperations.viewInfo(value);
-  const own: unknown = buffer.slice(byteOffset, byteOffset + byteLength);
+  const own = buffer.slice(byteOffset, byteOffset + byteLength);
   return { ...others, buffer: own, byteOffset: 0, byteLength, bufferByteLength: byteLength };
 };
 /** The result of a call may carry the fields of a newer release under a symbol, which is no reason to refuse it. */

@@ -134,8 +134,12 @@ describe.skipIf(process.platform !== "linux")("the capture's safeguards", () => 
     expect(tracked.blocks).toBe(2);
   });
 
-  test("no pattern excludes the journal of events", () => {
+  test("no pattern excludes the journals of events and runs", () => {
     const filter = new PathFilter(["*"]);
-    expect([".cell-events", ".cell-events-wal", "a"].filter((path) => filter.ignores(path, false))).toEqual(["a"]);
+    expect(
+      [".cell-events", ".cell-events-wal", ".cell-runs", ".cell-runs-wal", "a"].filter((path) =>
+        filter.ignores(path, false)
+      ),
+    ).toEqual(["a"]);
   });
 });

@@ -97,6 +97,7 @@ async function install(
       if (mappings?.hasNewMapping()) gate.onMapping();
       return watch?.hasChanged() ?? true;
     },
+    unsyncedPaths: () => watch?.unsynced.list(),
     hasLease,
     isSoleCopy,
     sync: async () => {

@@ -23,12 +23,14 @@ import { OutputGate, UNCOVERED_WAIT_MS } from "./output_gate.ts";
 /** A gate whose syncs the test ends. */
 class Stage {
   isWritten = false;
+  unsynced: string[] | undefined = [];
   hasLease = true;
   isSoleCopy = false;
   coverage: WriteCoverage = { hasFollowers: true, uncovered: null };
   readonly syncs: PromiseWithResolvers<void>[] = [];
   readonly gate = new OutputGate("demo", {
     hasChanged: () => [this.isWritten, this.isWritten = false][0]!,
+    unsyncedPaths: () => this.unsynced,
     hasLease: () => this.hasLease,
     isSoleCopy: () => this.isSoleCopy,
     sync: () => this.syncs[this.syncs.push(Promise.withResolvers()) - 1]!.promise.then(() => this.coverage),
@@ -213,4 +215,16 @@ test("a mapping of a sole copy is checked again when the service gets followers"
     await stage.endSync();
   }
   expect(stage.gate.check()).toBeUndefined();
+});
+
+test("a journal waits for the writes to other files, and not for its own", async () => {
+  const stage = new Stage();
+  stage.unsynced = ["runs", "runs-wal"];
+  expect(stage.gate.durableBesides("runs")).toBeUndefined();
+  for (const unsynced of [["runs-wal", "orders.db-wal"], undefined]) {
+    Object.assign(stage, { unsynced, isWritten: true });
+    const copied = stage.gate.durableBesides("runs");
+    await stage.endSync();
+    await expect(copied).resolves.toBeUndefined();
+  }
 });

@@ -2,6 +2,7 @@ import { CellError, MS, SECOND, toCellError, unserved } from "../../base/mod.ts"
 import type { Link } from "../../net/mod.ts";
 import { type OutputHold, outsideCalls } from "../../rpc/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
+import { databaseOf } from "../watch/mod.ts";
 import { GatedLink } from "./gated_link.ts";
 import { SyncRound } from "./sync_round.ts";
 
@@ -15,6 +16,8 @@ type UncoveredFile = NonNullable<WriteCoverage["uncovered"]>;
 export interface GatePorts {
   /** Whether the folder was written since the last call. */
   hasChanged(): boolean;
+  /** The paths whose changes up to the last `hasChanged` no finished sync covers; undefined if they are not known. */
+  unsyncedPaths?(): readonly string[] | undefined;
   hasLease(): boolean;
   /** See `PermitFile.isSoleCopy`. */
   isSoleCopy(): boolean;
@@ -79,6 +82,13 @@ export class OutputGate implements OutputHold {
     const round = this.check();
     await round?.ended;
     if (round?.outcome instanceof CellError) throw round.outcome;
+  }
+
+  /** See `OutputHold.durableBesides`. */
+  durableBesides(database: string): Promise<void> | undefined {
+    if (this.ports.hasChanged()) this.#isDirty = true;
+    const isOwn = (path: string): boolean => (databaseOf(path) ?? path) === database;
+    return !this.isInDoubt && this.ports.unsyncedPaths?.()?.every(isOwn) ? undefined : this.durable();
   }
 
   /** Like `durable`, but ignores the files that cannot be copied: a program that waits here could never close them. */

@@ -1,7 +1,7 @@
 import type { Ignore, Options } from "ignore";
 import { constants, existsSync, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
-import { KEYS_FOLDER } from "../../host/home/mod.ts";
+import { KEYS_FOLDER, RUNS_FILE } from "../../host/home/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
 
@@ -56,6 +56,7 @@ export class PathFilter {
       if (this.#taggedFolders.has(path.slice(0, end))) return true;
     }
     if (this.exclude.length === 0 || EVENT_JOURNAL.test(text) || isKeyPath(text)) return false;
+    if ((databaseOf(text) ?? text) === RUNS_FILE) return false;
     if (this.#matches++ % MATCHES_MAX === 0) {
       const ignore = require("ignore") as (options: Options) => Ignore;
       this.#matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(this.exclude);

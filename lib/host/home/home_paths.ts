@@ -114,6 +114,8 @@ export function runDataDirectory(service: string): string {
 export const HERE_SUFFIX = ".here";
 /** The folder, in a data folder, with the database of each key. */
 export const KEYS_FOLDER = ".cell-keys";
+/** The SQLite file, in a data folder, with the runs of workflows. */
+export const RUNS_FILE = ".cell-runs";
 /** The file in a data folder that holds the id of this node's copy. It disappears if the folder is deleted. */
 export const COPY_ID_FILE = `.copy${HERE_SUFFIX}`;
 

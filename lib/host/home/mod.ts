@@ -86,6 +86,7 @@ export {
   restoredEventsFolder,
   runDataDirectory,
   runDirectory,
+  RUNS_FILE,
   sealedFolder,
   socketFile,
   stateFile,

@@ -9,6 +9,8 @@ export interface OutputHold {
   wrap(link: Link, side: "server" | "client"): Link;
   /** Resolves when all of the service's file writes so far are replicated. Throws UNAVAILABLE. */
   durable(): Promise<void>;
+  /** Like `durable`, but returns undefined if only the database at `path` has writes that the replicas may lack. */
+  durableBesides?(path: string): Promise<void> | undefined;
 }
 
 let hold: OutputHold | undefined;

@@ -1,5 +1,6 @@
 /** What `method({ workflow: true })`, `step`, `sleep` and `signal` do. A service without workflows never loads the engine. */
 import { CellError, MINUTE } from "../../base/mod.ts";
+import { RUNS_FILE } from "../../host/home/mod.ts";
 import { currentCall, DEFAULT_TIMEOUT_MS, outputHold } from "../../rpc/mod.ts";
 import {
   EVENT_NAME,
@@ -14,9 +15,6 @@ import { thrownText } from "../errors/mod.ts";
 import type { Companion, CompanionContext, ServedHandler } from "../server/mod.ts";
 import { keyOfCall } from "./key_of_call.ts";
 import { addMethodOptions } from "./method_options.ts";
-
-/** The journal's file in the data folder. It has no extension, so that an `exclude` of "*.db" does not match it. */
-const RUNS_FILE = ".cell-runs";
 
 type Key = string | number | bigint;
 type StepFunction = (once: string, signal: AbortSignal) => unknown;
@@ -43,11 +41,11 @@ export function workflowMethod(fn: object, options: WrittenOptions): object {
   };
   async function start(...args: unknown[]): Promise<RunState> {
     const [engine, name] = runOf();
-    return await engine.start(name, keyOf(args), args);
+    return await keepingAwake(engine.start(name, keyOf(args), args));
   }
   async function state(key: Key): Promise<RunState> {
     const [engine, name] = runOf();
-    return await engine.state(name, String(key));
+    return await keepingAwake(engine.state(name, String(key)));
   }
   async function result(key: Key): Promise<unknown> {
     const [engine, name] = runOf();
@@ -152,6 +150,7 @@ function openEngine(options: Pick<EngineOptions, "path" | "service" | "clock" | 
     workflows: byName,
     isSyncedElsewhere: outputHold() !== undefined,
     durable: () => outputHold()?.durable(),
+    otherWrites: () => outputHold()?.durableBesides?.(RUNS_FILE),
     detach: (run) => detach!(run),
     onFailedRun: ({ workflow, key }, thrown) =>
       options.log(`error: the run ${JSON.stringify(key)} of ${workflow} has failed: ${thrownText(thrown)}`),
@@ -166,6 +165,11 @@ function realClock(atMs: number, action: () => void): () => void {
   // Timers follow the monotonic clock, which stands still while a machine is suspended.
   const timer = setTimeout(action, Math.min(atMs - Date.now(), MINUTE)).unref();
   return () => clearTimeout(timer);
+}
+
+/** A workflow that awaits `work` beside a wait must not be stored as waiting meanwhile, or a restart would leave it so. */
+function keepingAwake<T>(work: Promise<T>): Promise<T> {
+  return runtime().currentExecution()?.execution.during(work) ?? work;
 }
 
 function needsStep(what: string): string {

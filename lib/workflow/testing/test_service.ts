@@ -24,6 +24,7 @@ export class TestService implements Disposable {
   engine: Engine;
   /** Stands for the copies. */
   durable = (): Promise<void> | undefined => undefined;
+  otherWrites = (): Promise<void> | undefined => undefined;
   readonly #folder = mkdtempSync(join(tmpdir(), "cell-runs-"));
   readonly #timers = new Set<{ readonly atMs: number; action(): void }>();
   #workflow: WorkflowDefinition;
@@ -108,6 +109,7 @@ export class TestService implements Disposable {
         return () => (clearImmediate(immediate), void this.#timers.delete(timer));
       },
       durable: () => this.durable(),
+      otherWrites: () => this.otherWrites(),
       detach,
       onFailedRun: () => {},
       log: () => {},

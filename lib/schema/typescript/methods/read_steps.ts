@@ -30,7 +30,8 @@ export function readSteps(
       continue;
     }
     if (fn === "wait" && isRacedInLoop(context, call)) {
-      const message = `if this wait loses the race, it takes the signal that the next one waits for. ${ONE_WAIT_ADVICE}`;
+      const message =
+        `if this wait loses the race, it takes the signal that the next one waits for. ${ONE_WAIT_ADVICE}`;
       context.problems.add({ path: fn, node: call, depth: 0 }, message, "");
     }
     const pattern = PREFIXES[fn] + patternOf(context, fn === "wait" ? signalNameOf(context, call) : call.arguments[0]);
