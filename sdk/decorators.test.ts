@@ -52,5 +52,5 @@ test("a direct call of a method with @ShardBy takes its key", async () => {
   }
   expect(await new Rooms().visit("a", "b")).toBe("b");
   await expect(new Rooms().visit("a", "a")).rejects.toThrow('visit("a") -> visit("a")');
-  expect(() => new Rooms().visit(undefined as never)).toThrow("as room, found undefined");
+  expect(() => new Rooms().visit(undefined as never)).toThrow("as its key, found undefined");
 });

@@ -1,4 +1,4 @@
-import { didYouMean } from "../../base/mod.ts";
+import { CellError, didYouMean } from "../../base/mod.ts";
 import { type Definitions, type Param, typeText, unionMembers } from "../types/mod.ts";
 import { optionExample, type OptionProblem } from "./handler_options.ts";
 import { fieldAt, isKey } from "./handler_type_compatibility.ts";
@@ -12,9 +12,15 @@ export function keyPathOf(shardBy: string, parameterNames: readonly string[]): K
   return parameterNames.includes(first) ? [parameterNames.indexOf(first), ...rest] : [0, first, ...rest];
 }
 
-/** The key of a call. The number 5, the bigint 5 and the text "5" are one key. */
+/**
+ * The key of a call. The number 5, the bigint 5 and the text "5" are one key. Throws INVALID_ARGUMENT for any other type:
+ * nothing has checked the arguments of a call within the process, and all without a key would share the key "undefined".
+ */
 export function callKey(path: KeyPath, args: readonly unknown[]): string {
-  return String(path.reduce((value: unknown, step) => (value as Record<string, unknown> | undefined)?.[step], args));
+  const key = path.reduce((value: unknown, step) => (value as Record<string, unknown> | undefined)?.[step], args);
+  if (["string", "number", "bigint"].includes(typeof key)) return String(key);
+  const message = `calling a method with shardBy: expected text, a number or a bigint as its key, found ${typeof key}`;
+  throw new CellError("INVALID_ARGUMENT", message);
 }
 
 /** Why `shardBy` names no key among these parameters; undefined if it does. */

@@ -9,7 +9,7 @@ export function setKeyPath(method: object, path: KeyPath): void {
 
 /**
  * Returns the key of a call of `method`, which wraps the user's `fn`. A test calls a method that no schema describes, so
- * the names of the parameters then come from the function's text.
+ * the names of the parameters then come from the function's text. Throws INVALID_ARGUMENT like `callKey`.
  */
 export function keyOfCall(method: object, fn: object, shardBy: string, args: readonly unknown[]): string {
   if (!paths.has(method)) paths.set(method, keyPathOf(shardBy, parameterNames(String(fn))));
@@ -17,7 +17,9 @@ export function keyOfCall(method: object, fn: object, shardBy: string, args: rea
 }
 
 /** The names of a function's parameters. A destructured one has an empty name. */
-export function parameterNames(source: string): string[] {
+export function parameterNames(text: string): string[] {
+  // A decorated method has a computed name.
+  const source = text.replace(/^[\w\s*]*\[.*?\](?=\()/s, "method");
   const bare = /^(?:async\s+)?([\w$]+)\s*=>/.exec(source);
   if (bare !== null) return [bare[1]!];
   const names = [""];

@@ -1,17 +1,14 @@
-import { CellError } from "../../base/mod.ts";
 import {
   callKey,
   eventKey,
   type Handling,
   type KeyedService,
-  type KeyPath,
-  keyPathOf,
   type Method,
   type WrittenOptions,
 } from "../../schema/mod.ts";
 import { dataOwner } from "../process/mod.ts";
 import type { Companion, CompanionContext, ServedHandler } from "../server/mod.ts";
-import { parameterNames, setKeyPath } from "./key_of_call.ts";
+import { keyOfCall, setKeyPath } from "./key_of_call.ts";
 import { addMethodOptions, methodOptionsOf } from "./method_options.ts";
 
 type Callable = (...args: unknown[]) => unknown;
@@ -21,7 +18,7 @@ const wrapped = new WeakMap<object, Callable>();
 /** What the schema says of each served wrapper. */
 const served = new WeakMap<
   object,
-  { readonly name: string; readonly path: KeyPath | undefined; readonly hasStreams: boolean }
+  { readonly name: string; readonly hasStreams: boolean }
 >();
 let hasDatabase = false;
 
@@ -33,15 +30,13 @@ export function noteKeyedDatabase(): void {
 /** Returns the function that stands for a method with `shardBy`. It takes the key of a call that is made in this process. */
 export function keyedMethod(fn: object, given: WrittenOptions): Callable {
   const own = wrapped.get(fn) ?? fn as Callable;
-  let writtenPath: KeyPath | undefined;
   function keyed(this: unknown, ...args: unknown[]): unknown {
     // A decorator may have added options since.
     const options = methodOptionsOf(keyed)!;
     if (options.on !== undefined && !hasDatabase) return own.apply(this, args);
     const { on, shardBy = "", ranges } = options;
-    const path = on === undefined ? served.get(keyed)?.path ?? (writtenPath ??= pathInText(own, shardBy)) : undefined;
-    const key = path
-      ? checkedKey(path, args, shardBy)
+    const key = on === undefined
+      ? keyOfCall(keyed, own, shardBy, args)
       : eventKey({ shardBy, ...ranges && { ranges: [...ranges] } }, args[0])!;
     const { name, hasStreams } = served.get(keyed) ??
       { name: own.name || "method", hasStreams: args.some((value) => Symbol.asyncIterator in Object(value)) };
@@ -69,26 +64,11 @@ export function withTurns(
   if (!isKeyed) return { ...companion, ...handler };
   const keyOf = (args: readonly unknown[]): string => path ? callKey(path, args) : eventKey(handling!, args[0])!;
   const hasStreams = resultStream === true || params.some(({ stream }) => stream);
-  served.set(handler.fn, { name, path, hasStreams });
+  served.set(handler.fn, { name, hasStreams });
   const own = wrapped.get(handler.fn) ?? handler.fn as Callable;
   if (hasStreams) return { ...handler, ...companion, fn: turns().servedUnheld(own, keyOf) };
   const { fn, takeTurn } = turns().servedKeyed(name, own, keyOf, !wrapped.has(handler.fn));
   return { ...handler, ...companion, fn, options: { ...handler.options, takeTurn } };
-}
-
-/** Finds the key among the parameters of a function that no schema describes. A decorated method has a computed name. */
-function pathInText(fn: Callable, shardBy: string): KeyPath {
-  return keyPathOf(shardBy, parameterNames(String(fn).replace(/^[\w\s*]*\[.*?\](?=\()/s, "method")));
-}
-
-/** Nothing has checked the arguments of a direct call. All calls without a key would share the database of "undefined". */
-function checkedKey(path: KeyPath, args: readonly unknown[], shardBy: string): string {
-  const value = path.reduce((found: unknown, step) => (found as Record<string, unknown> | undefined)?.[step], args);
-  if (["string", "number", "bigint"].includes(typeof value)) return String(value);
-  throw new CellError(
-    "INVALID_ARGUMENT",
-    `calling a method with shardBy: expected text, a number or a bigint as ${shardBy}, found ${typeof value}`,
-  );
 }
 
 async function openDatabases({ folder, log }: CompanionContext): Promise<Companion> {

@@ -3,6 +3,7 @@ import { CellError, MINUTE } from "../../base/mod.ts";
 import { RUNS_FILE } from "../../host/home/mod.ts";
 import { currentCall, DEFAULT_TIMEOUT_MS, outputHold } from "../../rpc/mod.ts";
 import {
+  callKey,
   EVENT_NAME,
   EVENT_NAME_RULE,
   RETRIES,
@@ -45,13 +46,13 @@ export function workflowMethod(fn: object, options: WrittenOptions): object {
   }
   async function state(key: Key): Promise<RunState> {
     const [engine, name] = runOf();
-    return await keepingAwake(engine.state(name, String(key)));
+    return await keepingAwake(engine.state(name, callKey([0], [key])));
   }
   async function result(key: Key): Promise<unknown> {
     const [engine, name] = runOf();
     const scope = runtime().currentExecution();
     if (scope !== undefined && scope.signal === undefined) return await scope.execution.fail(needsStep("result"));
-    return await engine.result(name, String(key), scope?.signal ?? currentCall()?.signal);
+    return await engine.result(name, callKey([0], [key]), scope?.signal ?? currentCall()?.signal);
   }
   detach ??= process.getBuiltinModule("node:async_hooks").AsyncLocalStorage.snapshot();
   const own = fn as WorkflowDefinition["fn"];
@@ -93,7 +94,7 @@ export function declareSignal(
     async send(key, value) {
       const scope = runtime().currentExecution();
       if (scope !== undefined && scope.signal === undefined) return await scope.execution.fail(needsStep("send"));
-      await engine().send(String(key), name, value);
+      await engine().send(callKey([0], [key]), name, value);
     },
     wait: (timeout) => runtime().currentExecution()?.execution.wait(name, timeout) ?? outside("wait"),
   };
