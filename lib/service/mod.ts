@@ -13,6 +13,7 @@
  *     discovery/      from a name to its instances
  *     client/         clients of a service by its name
  *     access/         who may call
+ *     people/         where a grant holds, and who has made the current call
  *     server/         serves handlers under a name, and drains
  *     assets/         the files of a web application that have a hash in their name
  *     http/           answers HTTP requests by a program, a `fetch` export or static files

@@ -33,6 +33,7 @@ export type * from "./events_api.ts";
 export type * from "./stored_events_api.ts";
 export type * from "./data_api.ts";
 export type * from "./species_api.ts";
+export type * from "./access_api.ts";
 export type * from "./apps_api.ts";
 export type * from "./exec_api.ts";
 export type * from "./findings_api.ts";
