@@ -346,6 +346,13 @@ const CLUSTER: readonly Row[] = [
     load: () => import("../cluster/token.ts"),
   },
   {
+    usage: "access [add|rm NAME]",
+    summary: "give people rights for an application",
+    operands: ["action"],
+    remote: "client",
+    load: () => import("../access/access.ts"),
+  },
+  {
     usage: "join TOKEN [HOST:PORT]",
     summary: "join this machine to a cluster",
     operands: ["word", "word"],

@@ -24,6 +24,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __trial: () => import("../hidden/trial.ts"),
   __upgrade: () => import("../hidden/upgrade.ts"),
   __worker: () => import("../hidden/worker.ts"),
+  "ssh-keys": () => import("../ssh_server/authorized_keys.ts"),
   "ssh-server": () => import("../ssh_server/serve.ts"),
 };
 

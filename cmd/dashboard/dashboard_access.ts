@@ -13,11 +13,13 @@ export interface DashboardAccess {
   readonly expiresAtMs: number;
 }
 
-/**
- * Makes a token for the dashboard of this node's gateway. Throws FAILED_PRECONDITION if this node has no gateway that
- * listens for HTTP.
- */
+/** Makes a token for the dashboard of this node's gateway. Throws like `gatewayAddress`. */
 export async function grantDashboard(): Promise<DashboardAccess> {
+  return { ...await gatewayAddress(), ...dashboardToken(LINK_MS) };
+}
+
+/** Throws FAILED_PRECONDITION if this node has no gateway that listens for HTTP. */
+export async function gatewayAddress(): Promise<Pick<DashboardAccess, "host" | "port">> {
   const listener = await askGatewayListener();
   if (listener === undefined) {
     throw new CellError(
@@ -27,7 +29,7 @@ export async function grantDashboard(): Promise<DashboardAccess> {
     );
   }
   const { host, port } = listener;
-  return { host, port, ...dashboardToken(LINK_MS) };
+  return { host, port };
 }
 
 /** Makes a token that may observe and call all services, as the dashboard does. */

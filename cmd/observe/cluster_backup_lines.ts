@@ -1,4 +1,4 @@
-import { nameList, NOT_REACHABLE } from "../../lib/base/mod.ts";
+import { nameList, NOT_REACHABLE, toCellError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import type { ClusterBackupStatus, FolderProgress } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
@@ -10,9 +10,12 @@ export interface BackupReport extends ClusterBackupStatus {
   readonly data: readonly (FolderProgress & { readonly node: string })[];
 }
 
-/** Null if the cluster has no backup. */
+/** Null if the cluster has no backup, or the key may not see it. */
 export async function askBackup(agent: AgentClient): Promise<BackupReport | null> {
-  const status = await agent.clusterBackup();
+  const status = await agent.clusterBackup().catch((error: unknown) => {
+    if (toCellError(error).code === "PERMISSION_DENIED") return null;
+    throw error;
+  });
   if (!status?.written) return status && { ...status, data: [] };
   const { data = [], ...written } = status.written;
   return { ...status, written, data };

@@ -44,6 +44,7 @@ export function command(): AnyCommand {
     )
     .option("--since <time>", `from this time on (default: the last ${LINES_DEFAULT} lines)`)
     .option("--until <time>", "up to this time")
+    .option("--by <name>", "only what this person has done, or was refused")
     .option("--json", "print { entries, unasked }")
     .action(async (operand, options) => {
       const range = parseTimeRange(options);
@@ -53,8 +54,9 @@ export function command(): AnyCommand {
         ? await servicesOfApp(operand)
         : [operand];
       const { entries: all, unasked } = await readTimeline(range);
-      const entries = all.filter(({ service }) =>
-        service === undefined || (named?.includes(service) ?? isListed(service))
+      const entries = all.filter(({ service, user }) =>
+        (options.by === undefined || user === options.by) &&
+        (service === undefined || (named?.includes(service) ?? isListed(service)))
       );
       const shown = options.json || range.since ? entries : entries.slice(-LINES_DEFAULT);
       await (options.json ? printJson({ entries, unasked }) : printLines(timelineLines(shown)));

@@ -13,6 +13,7 @@ import {
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { assertAppOptions } from "../options/app_options.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
+import { remoteSession } from "../remote/current_session.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { countWithin } from "../options/parse_count.ts";
 import { parseTimeRange, TIME_FORMS } from "../options/time.ts";
@@ -90,6 +91,10 @@ export function command(): AnyCommand {
       const format = (line: LogLine): string =>
         json ? jsonLine({ ...line, node: found.nodes[0]!.name }) : textLine(line, style);
       if (node !== undefined) return await printRemote(node, query, format);
+      if (remoteSession() !== undefined) {
+        sayWhatIsLeftOut(found, query);
+        return await printRemote(undefined, query, format);
+      }
       if (!loggedServices().includes(service)) return await nothingLogged(service);
       sayWhatIsLeftOut(found, query);
       if (instance !== undefined && !follow) assertInstanceLogged(service, instance);
@@ -187,8 +192,8 @@ async function nothingLogged(service: string): Promise<void> {
   throw new CellError("NOT_FOUND", `there is no log of a service named ${service}.${advice}`);
 }
 
-/** Prints another node's log lines, fetched from its agent. */
-async function printRemote(node: string, query: LogSelection, format: (line: LogLine) => string): Promise<void> {
+/** Prints log lines that are not on this machine: those of another node, or of the server of `--remote`. */
+async function printRemote(node: string | undefined, query: LogSelection, format: (line: LogLine) => string): Promise<void> {
   await using agent = await connectToAgent({ node });
   const lines = agentLines(agent, query, outputAbortSignal());
   const output = new StreamOutput();

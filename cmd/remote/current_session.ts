@@ -12,6 +12,8 @@ export interface RemoteSession {
   readonly hostOption: string | undefined;
   /** The user's CELL_REMOTE, which is no longer in the environment of this process. */
   readonly hostVariable: string | undefined;
+  /** Whether the server has left one of its own commands to this machine, because the key's rights are limited. */
+  readonly isLimited: boolean;
   /** Runs the whole command on the server instead of this machine, and sets this process's exit code. */
   runOnServer(): Promise<void>;
 }

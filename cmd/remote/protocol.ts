@@ -5,6 +5,9 @@ import { finishSchema, type Method, objectType, type Schema } from "../../lib/sc
 /** The command that serves one connection. */
 export const SERVER_COMMAND = "ssh-server";
 
+/** The command that sshd asks for the keys of grants. */
+export const KEYS_COMMAND = "ssh-keys";
+
 /** The marker that the server prints before its first frame. Any earlier output is from a login script. */
 export const GREETING = "\0cell ssh-server\0";
 
@@ -80,6 +83,7 @@ export const SESSION_SCHEMA: Schema = finishSchema({
       result: objectType({ fd: number, bytes }, { exitCode: number }),
       resultStream: true,
     },
+    leavesToClient: { params: [{ name: "command", type: text }], result: boolean },
     dashboard: {
       params: [],
       result: objectType({ host: text, port: number, token: text, expiresAtMs: number }),

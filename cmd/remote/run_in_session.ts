@@ -3,6 +3,8 @@
  * whether the command runs on the server (`run_on_server.ts`) or on this machine (`run_on_client.ts`). Decision 0124
  * has the reasons.
  */
+import { hasReason } from "../../lib/base/mod.ts";
+import type { RpcClient } from "../../lib/rpc/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
 import { refuseNonUtf8Arguments } from "../process/non_utf8_arguments.ts";
@@ -30,9 +32,18 @@ export async function runInSession(
   exitOnUnhandledSignals();
   const client = await openSession(host, reportAndExit);
   const run = (): Promise<void> => runOnServer(client, sent, place === "server-stdin" || words.includes("-", 1));
-  if (place !== "client") return void await run();
+  const isLimited = place !== "client" && await leavesToClient(client, words[0]!);
+  if (place !== "client" && !isLimited) return void await run();
   const hostOption = host === hostVariable || host === THIS_MACHINE ? undefined : host;
-  setRemoteSession({ client, ownHome: home(), hostOption, hostVariable, runOnServer: run });
+  setRemoteSession({ client, ownHome: home(), hostOption, hostVariable, isLimited, runOnServer: run });
   useServerNode(client, host);
-  return words;
+  return isLimited ? sent : words;
+}
+
+/** A server of the previous version lacks the method, and runs the command. */
+async function leavesToClient(session: RpcClient, command: string): Promise<boolean> {
+  return await session.call("leavesToClient", [command]).catch((error: unknown) => {
+    if (hasReason(error, "no-method")) return false;
+    throw error;
+  }) as boolean;
 }

@@ -10,6 +10,7 @@ import {
   UNIT_FILE,
 } from "../remote/setup_layout.ts";
 import { PACKAGE_PROBES } from "./packages.ts";
+import { SSHD_PROBES } from "./sshd_keys.ts";
 
 /**
  * A prefix that runs a command as the agent's user. Root never opens that user's files itself, because any may be a
@@ -54,6 +55,7 @@ const PROBES = {
   /** The files that an interrupted setup has changed without a restart: "node" and "unit", one per line. */
   pending: `ls ${PENDING_FOLDER}`,
   ...PACKAGE_PROBES,
+  ...SSHD_PROBES,
 };
 
 /** The output of each probe on a machine. A fact is empty if the machine lacks what was probed. */

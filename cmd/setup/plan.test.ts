@@ -41,6 +41,8 @@ const FRESH: HostFacts = {
   lacksIds: "",
   restrictedBwrap: "",
   confinedBwrap: "",
+  sshd: "",
+  sshdFile: "",
 };
 const DONE: HostFacts = {
   ...FRESH,

@@ -37,6 +37,7 @@ import { THIS_MACHINE } from "../remote/ssh.ts";
 import { ENV_FILE, parsePlace, restoreRequestOf } from "../restore/place_options.ts";
 import { runRestore } from "../restore/run_restore.ts";
 import { systemRestoreHost } from "./restore_host.ts";
+import { planSshdKeys, planSshdRemoval } from "./sshd_keys.ts";
 
 interface SetupOptions {
   readonly public?: true;
@@ -128,7 +129,7 @@ async function installation(
   return {
     packages: options.packages ? planPackages(facts) : [],
     steps: planSetup(facts, binary, config),
-    lateSteps: options.packages ? planLateSteps(facts) : [],
+    lateSteps: [...options.packages ? planLateSteps(facts) : [], ...planSshdKeys(facts)],
     publicPorts: publicPortsOf(config.settings, reached),
     member,
     notes: [
@@ -146,7 +147,7 @@ function removal(facts: HostFacts): Plan {
     `the data stays in ${AGENT_HOME}, for the next cell setup. To delete it: userdel --remove ${AGENT_USER}`,
     "a node of a cluster stays its member. To end that, run on another node: cell members remove NAME",
   ];
-  return { steps: planRemoval(facts), notes: facts.homeOwner ? notes : [] };
+  return { steps: [...planSshdRemoval(facts), ...planRemoval(facts)], notes: facts.homeOwner ? notes : [] };
 }
 
 async function carryOut(

@@ -1,85 +1,35 @@
+import { ROLE_QUERIES, rowOf } from "../../lib/agent/rights/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { packageManifest, readArchive, roleOf } from "../../lib/package/mod.ts";
-import type { AgentMethods, DeployRequest, SecretHolder } from "../../lib/service/agent_api/mod.ts";
+import type { AgentMethods, DeployRequest, SessionAction } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { RunRequest } from "../remote/protocol.ts";
 import { isStageRemoval } from "../remote/stage_removal.ts";
+import type { SessionLimit } from "./session_limit.ts";
 
-type AgentMethod = keyof AgentMethods;
 /** An argument that names a service. */
-type Subject = string | DeployRequest | SecretHolder;
+type Subject = string | DeployRequest;
 
-/**
- * The agent's methods that a deploy-only ssh key may call with any arguments, because they change no service. `secrets`
- * returns only names.
- */
-// deno-fmt-ignore
-const QUERIES: readonly AgentMethod[] = [
-  "status", "findings",
-  "instances", "cluster", "members", "discover", "services", "speciesSchema", "capacity", "unfitFor", "machine",
-  "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
-  "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
-  "offerNews",
-  "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
-  "publicPorts", "retryPort", "secretsLostWith", "retainedSecrets", "look", "visitSite",
-  "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
-  "packageFilePages",
-  "packageImports", "packageImages",
-  "waitingApp", "tryBackup", "resolveImage", "downloadImage", "pullImage", "blobOffset", "storeBlob", "imageNodes",
-  "builder",
-];
-
-/**
- * The agent's methods that change a service, which their first argument names or requests to deploy. A deploy-only ssh
- * key may call them, except on a built-in role.
- */
-// deno-fmt-ignore
-const CHANGES = [
-  "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
-  "undoRelease", "remove", "setSecrets", "setWaitingApp", "attributeRelease", "retainSecrets", "runMisfits",
-  "acceptRunMisfits",
-] as const satisfies readonly AgentMethod[];
-
-/**
- * The agent's methods whose last argument names one or more services of an application. A deploy-only ssh key may call
- * them, except on a built-in role.
- */
-const APP_CHANGES = [
-  "beginAppStep",
-  "finishAppDeploy",
-  "cancelAppDeploy",
-  "restoreAppMember",
-  "findSecrets",
-  "provideSecrets",
-] as const;
-
-/** All methods that a deploy-only ssh key may call, by service. */
-const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
-  [NUCLEUS, [...QUERIES, ...CHANGES, ...APP_CHANGES, "storePackage", "storePackageChanges", "buildImage", "tunnel"]],
-  ["gateway", ["status"]],
-  ["consensus", ["members"]],
-]);
-
-const SESSION_METHODS = ["heartbeat", "find", "connect", "hasEvents", "foundStore", "run", "signal", "resize"];
-
-/** The allow-list of `cell ssh-server --deploy-only`. A method or command that a later version adds is refused. */
-export class DeployOnly {
+/** The limit of `cell ssh-server --deploy-only`. The column `deployOnly` of the agent's table says what it may call. */
+export class DeployOnly implements SessionLimit {
   constructor(private readonly roles: readonly string[]) {}
 
-  /** Returns the error for a session method that a deploy-only key may not call, or undefined if it is allowed. */
-  sessionRefusal(method: string): CellError | undefined {
-    return SESSION_METHODS.includes(method) ? undefined : refusal(method);
+  leavesToClient(command: string): boolean {
+    return command === "logs";
   }
 
-  /**
-   * Returns the error for a service or agent method that a deploy-only key may not call, or undefined if it is allowed.
-   */
-  callRefusal(service: string, method: string): CellError | undefined {
-    return ALLOWED.get(service)?.includes(method) ? undefined : refusal(`calling ${service}.${method}`);
+  assertAllowed(action: SessionAction): void {
+    if (action.kind === "other") throw refusal(action.what);
+    if (action.kind !== "call" || ROLE_QUERIES.get(action.service) === action.method) return;
+    throw refusal(`calling ${action.service}.${action.method}`);
   }
 
-  /** Throws PERMISSION_DENIED for every command but the removal of a stage. */
+  /** Returns the error for a method of the agent that the key may not call, or undefined if it is allowed. */
+  agentRefusal(method: string): CellError | undefined {
+    return rowOf(method)?.deployOnly === undefined ? refusal(`calling ${NUCLEUS}.${method}`) : undefined;
+  }
+
   assertCommand({ words }: Pick<RunRequest, "words">): void {
     if (!isStageRemoval(words)) throw refusal(`this cell ${words[0]}`);
   }
@@ -87,11 +37,14 @@ export class DeployOnly {
   /** Returns wrappers that check the arguments of the restricted methods of `agent`. */
   checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage" | "storePackageChanges" | "buildImage"> {
     const assertNoRole = (subject: Subject): Promise<void> => this.#assertNoRole(agent, subject);
-    const check = (method: AgentMethod, index: number) => [method, async (...args: unknown[]) => {
-      for (const subject of [args.at(index)].flat()) await assertNoRole(subject as Subject);
-      return await Reflect.apply(agent[method], agent, args);
-    }];
-    const checked = [...CHANGES.map((method) => check(method, 0)), ...APP_CHANGES.map((method) => check(method, -1))];
+    const checked = Object.entries(agent).flatMap(([method, call]) => {
+      const row = rowOf(method);
+      return row?.deployOnly !== "no role" ? [] : [[method, async (...args: unknown[]) => {
+        const request = args.find((arg) => arg instanceof Object && "package" in arg) as DeployRequest | undefined;
+        for (const subject of [request ?? row.on!(...args)].flat()) await assertNoRole(subject);
+        return await call(...args);
+      }]];
+    });
     return {
       ...Object.fromEntries(checked),
       // A build can read the secrets of its service.
@@ -117,7 +70,7 @@ export class DeployOnly {
   async #assertNoRole(agent: AgentMethods, subject: Subject): Promise<void> {
     const service = typeof subject === "string" ? subject : subject.service;
     const isRole = [NUCLEUS, ...this.roles].includes(service) ||
-      (typeof subject !== "string" && "package" in subject && await bringsRole(agent, subject));
+      (typeof subject !== "string" && await bringsRole(agent, subject));
     if (isRole) throw refusal(`changing the role ${service}`);
   }
 }

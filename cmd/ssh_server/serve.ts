@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { CellError, UsageError } from "../../lib/base/mod.ts";
-import { eventsFolder } from "../../lib/host/home/mod.ts";
-import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";
+import { eventsFolder, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { createServer } from "../../lib/rpc/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { Program } from "../command/command.ts";
 import type { DashboardAccess } from "../dashboard/dashboard_access.ts";
@@ -10,7 +10,10 @@ import { SignalRelay } from "../process/signal_relay.ts";
 import { enterAgentHome } from "./agent_home.ts";
 import { ChildCommand } from "./child_command.ts";
 import { DeployOnly } from "./deploy_only.ts";
-import { handlersOf, PACKING_MS_MAX, proxyOf, serveBytes } from "./service_proxy.ts";
+import { PersonSession } from "./person_session.ts";
+import { agentRelay, type Relay, serviceRelay } from "./service_proxy.ts";
+import type { SessionLimit } from "./session_limit.ts";
+import { handlersOf, PACKING_MS_MAX, serveBytes } from "../../lib/service/people/mod.ts";
 import { GREETING, HEARTBEAT_MS, type RunRequest, SERVER_COMMAND, SESSION_SCHEMA } from "../remote/protocol.ts";
 import { findRole } from "../../lib/service/role/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
@@ -19,35 +22,44 @@ import { ROLES } from "../roles.ts";
 /** The number of missed heartbeats after which the server hangs up the commands that it runs for a client. */
 const MISSED_HEARTBEATS_MAX = 30;
 
-/** `cell ssh-server [--deploy-only]`: serves one client on stdin and stdout, until that client is gone. */
+/**
+ * `cell ssh-server [--deploy-only | --key FINGERPRINT]`: serves one client on stdin and stdout, until that client is
+ * gone. With `--key`, which `cell ssh-keys` gives, the session has the rights of that key's grant, and ends with it.
+ */
 export async function main(args: string[], { roles }: Program): Promise<void> {
-  if (args.some((word) => word !== "--deploy-only") || process.stdin.isTTY) {
+  const key = args.length === 2 && args[0] === "--key" ? args[1] : undefined;
+  if ((key === undefined && args.some((word) => word !== "--deploy-only")) || process.stdin.isTTY) {
     throw new UsageError(
       `cell ${SERVER_COMMAND} [--deploy-only] is what --remote starts over ssh. See \`cell help guide remote\``,
     );
   }
   delete process.env["CELL_STAGE"];
   enterAgentHome([SERVER_COMMAND, ...args]);
-  const limit = args.length > 0 ? new DeployOnly(roles.map(({ name }) => name)) : undefined;
-  const proxies = new Map<string, RpcServer>();
-  const commands: ChildCommand[] = [];
   const gone = Promise.withResolvers<unknown>();
+  using person = key === undefined ? undefined : await PersonSession.open(key, gone.resolve);
+  const deployOnly = key === undefined && args.length > 0 ? new DeployOnly(roles.map(({ name }) => name)) : undefined;
+  const limit: SessionLimit | undefined = person?.isLimited ? person : deployOnly;
+  const assertAdmin = async (what: string): Promise<void> => await limit?.assertAllowed({ kind: "other", what });
+  const relays = new Map<string, Relay>();
+  const relayTo = async (service: string): Promise<Relay> =>
+    relays.get(service) ??
+      await (service === NUCLEUS ? person?.agentRelay ?? agentRelay(deployOnly) : serviceRelay(service, limit));
+  const commands: ChildCommand[] = [];
   let dashboard: DashboardAccess | undefined;
   let missed = 0;
   const server = createServer({
     schema: SESSION_SCHEMA,
     instance: SERVER_COMMAND,
     limits: { keepAliveTimeoutMs: PACKING_MS_MAX },
-    restrict: (_, method) => limit?.sessionRefusal(method),
     handlers: handlersOf({
       heartbeat: () => void (missed = 0),
       /**
        * Connects to the named service or the agent, and keeps the proxy for `connect`. Throws if it does not answer.
        */
-      find: async (service: string) => void proxies.set(service, proxies.get(service) ?? await proxyOf(service, limit)),
+      find: async (service: string) => void relays.set(service, await relayTo(service)),
       /** Relays a connection to a service or the agent. */
       async *connect(service: string, input: AsyncIterable<Uint8Array>) {
-        yield* serveBytes(proxies.get(service) ?? await proxyOf(service, limit), input);
+        yield* (await relayTo(service))(input);
       },
       /** Whether the node has ever handled an event. */
       hasEvents: () => existsSync(eventsFolder()),
@@ -56,6 +68,7 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
        * created.
        */
       async foundStore() {
+        await limit?.assertAllowed({ kind: "found-store" });
         await using agent = await connectToAgent();
         const { foundStore } = await import("../../lib/deploy/targets/mod.ts");
         const { printingContext } = await import("../deploy_output/print_event.ts");
@@ -64,20 +77,28 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
       },
       /** Sends a backup in the format that every client reads. */
       async *backupWithHoles(keys: boolean, data: boolean) {
+        await assertAdmin("a backup");
         yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data });
       },
       /** The same, with the secrets sealed for a key of the client. */
       async *backupForKey(keys: boolean, data: boolean, publicKey: Uint8Array) {
+        await assertAdmin("a backup");
         yield* (await import("../remote/backup_transfer.ts")).sendBackup({ keys, data, publicKey });
       },
       /** Runs a `cell` command. The methods `signal` and `resize` act on the most recently started command. */
-      run(request: RunRequest, input: AsyncIterable<Uint8Array>) {
-        limit?.assertCommand(request);
+      async *run(request: RunRequest, input: AsyncIterable<Uint8Array>) {
+        await limit?.assertCommand(request);
         commands.push(new ChildCommand(request, input));
-        return commands.at(-1)!.output();
+        yield* commands.at(-1)!.output();
       },
+      /** Whether the client has to run a command itself, because the key may run none on the server. */
+      leavesToClient: (command: string) => limit?.leavesToClient(command) ?? false,
       /** Makes a token for the dashboard of this node's gateway. */
-      dashboard: async () => dashboard = await (await import("../dashboard/dashboard_access.ts")).grantDashboard(),
+      async dashboard() {
+        if (person !== undefined) return dashboard = await person.dashboard();
+        await assertAdmin("the dashboard");
+        return dashboard = await (await import("../dashboard/dashboard_access.ts")).grantDashboard();
+      },
       /** Relays a TCP connection to the gateway that `dashboard` has named. */
       async *gatewayConnection(input: AsyncIterable<Uint8Array>) {
         if (dashboard === undefined) throw new CellError("FAILED_PRECONDITION", "this session has no dashboard");

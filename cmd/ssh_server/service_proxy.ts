@@ -1,53 +1,33 @@
-import { CellError, HOUR, MINUTE } from "../../lib/base/mod.ts";
+import { CellError, HOUR } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
-import { tunnelLink } from "../../lib/net/mod.ts";
-import { createServer, type Handler, outsideCalls, type RpcServer } from "../../lib/rpc/mod.ts";
+import { createServer, outsideCalls, type RpcServer } from "../../lib/rpc/mod.ts";
 import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import { AGENT_SCHEMA, agentCalls } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { liveSchema, openService } from "../../lib/service/mod.ts";
+import { handlersOf, PACKING_MS_MAX, serveBytes } from "../../lib/service/people/mod.ts";
 import type { DeployOnly } from "./deploy_only.ts";
+import type { SessionLimit } from "./session_limit.ts";
 
 /** The proxy's call timeout. It is long because the client's own deadline applies first. */
 const CALL_MS_MAX = 24 * HOUR;
-/** How long a client may be silent. It answers nothing while it packs, which takes minutes for the largest package. */
-export const PACKING_MS_MAX = 30 * MINUTE;
 
-/**
- * Creates a server that forwards each call to a service or to this node's agent, unless `limit` refuses the call.
- * Throws if the service does not answer.
- */
-export function proxyOf(service: string, limit: DeployOnly | undefined): Promise<RpcServer> {
+/** Takes the bytes of a client's connection, and yields those of the answers. */
+export type Relay = (input: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
+
+/** Returns a relay to this node's agent, for the owner or a deploy-only key. Throws if the agent does not answer. */
+export async function agentRelay(limit: DeployOnly | undefined): Promise<Relay> {
   // Connect outside the current RPC call's context, because the connection outlives that call.
-  return outsideCalls(async () =>
-    service === NUCLEUS
-      ? agentProxy(await connectToAgent({ timeoutMs: CALL_MS_MAX }), limit)
-      : await serviceProxy(service, limit)
-  );
+  const server = await outsideCalls(async () => agentProxy(await connectToAgent({ timeoutMs: CALL_MS_MAX }), limit));
+  return (input) => serveBytes(server, input);
 }
 
-/** Feeds the frames of `input` to `server`, and yields the bytes of its answers. */
-export async function* serveBytes(server: RpcServer, input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const output = Promise.withResolvers<AsyncIterable<Uint8Array>>();
-  // ssh has authenticated the peer, so it counts as a process of this user.
-  const { link } = outsideCalls(() =>
-    tunnelLink(async function* (outgoing) {
-      output.resolve(outgoing);
-      yield* input;
-    }, { kind: "process", uid: process.getuid!(), pid: 0 })
-  );
-  server.accept(link);
-  try {
-    yield* await output.promise;
-  } finally {
-    link.destroy();
-  }
-}
-
-/** Wraps plain functions as RPC handlers. */
-export function handlersOf(functions: Record<string, Handler["fn"]>): Record<string, Handler> {
-  return Object.fromEntries(Object.entries(functions).map(([name, fn]) => [name, { fn }]));
+/** Returns a relay for the calls of a service that `limit` allows. Throws if the service does not answer. */
+export async function serviceRelay(service: string, limit: SessionLimit | undefined): Promise<Relay> {
+  await limit?.assertAllowed({ kind: "describe", service });
+  const server = await outsideCalls(() => serviceProxy(service, limit));
+  return (input) => serveBytes(server, input);
 }
 
 function agentProxy(agent: AgentClient, limit: DeployOnly | undefined): RpcServer {
@@ -61,25 +41,31 @@ function agentProxy(agent: AgentClient, limit: DeployOnly | undefined): RpcServe
     instance: NUCLEUS,
     limits: { keepAliveTimeoutMs: PACKING_MS_MAX },
     handlers: handlersOf({ ...agent, ...limit && { ...limit.checkedMethods(agent), tunnel } }),
-    restrict: (_, method) => limit?.callRefusal(NUCLEUS, method),
+    restrict: (_, method) => limit?.agentRefusal(method),
   });
 }
 
-async function serviceProxy(service: string, limit: DeployOnly | undefined): Promise<RpcServer> {
+async function serviceProxy(service: string, limit: SessionLimit | undefined): Promise<RpcServer> {
   const client = openService(service);
   const { schema, isRefused } = await describe(client, service);
+  async function* checkedStream(method: string, args: readonly unknown[]): AsyncGenerator<unknown, void, void> {
+    await limit!.assertAllowed({ kind: "call", service, method });
+    yield* client.stream(method, args);
+  }
   return createServer({
     schema,
     instance: service,
     handlers: handlersOf(agentCalls(schema, {
-      call: (method, args) => client.call(method, args, { timeoutMs: CALL_MS_MAX }),
-      stream: (method, args) => client.stream(method, args),
+      async call(method, args) {
+        await limit?.assertAllowed({ kind: "call", service, method });
+        return await client.call(method, args, { timeoutMs: CALL_MS_MAX });
+      },
+      stream: (method, args) => limit === undefined ? client.stream(method, args) : checkedStream(method, args),
     })),
     authorize: () =>
       isRefused
         ? new CellError("PERMISSION_DENIED", `the access list of ${service} does not admit commands`)
         : undefined,
-    restrict: (_, method) => limit?.callRefusal(service, method),
   });
 }
 

@@ -35,6 +35,7 @@
  *     hung_disks/     replaces an agent whose data disk hangs, and keeps the next one away from that disk
  *     health/         collects the node's findings, for `cell health` and the dashboard
  *     history/        records what the node does and sees, for `cell history`
+ *     rights/         the grants of people, and the table by which their calls are decided
  *     runs/           lists and changes the runs of workflows, and wakes their services
  *     api/            the handlers of the agent's RPC methods
  *     ownership/      decides, without I/O, whether this node may run a service and own its data

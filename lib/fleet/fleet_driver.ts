@@ -66,6 +66,8 @@ export interface FleetSubscriber {
   onStatus?(service: string): void;
   /** Called when a site record is added or removed, or a new session begins. */
   onSites?(): void;
+  /** Called when an extension arrives or is written. The fleet is within a step, so read the records later. */
+  onExtension?(type: string): void;
   /** Called with the ids of all removed nodes when there is a further one, while its records still count. */
   onRemovals?(nodes: readonly string[]): void;
 }
@@ -381,6 +383,9 @@ export class FleetDriver {
       onRecord: (record) => {
         if (record.body.kind === "holding") {
           for (const subscriber of this.#subscribers) subscriber.onStatus?.(serviceOf(record));
+        }
+        if (record.body.kind === "extension") {
+          for (const subscriber of this.#subscribers) subscriber.onExtension?.(record.body.type);
         }
         if (record.body.kind === "site") this.#tellSites();
         if (record.body.kind === "extension" && [PORT_CLAIMS.name, SITE_RULES.name].includes(record.body.type)) {

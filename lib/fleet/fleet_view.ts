@@ -123,6 +123,12 @@ export class FleetView {
     });
   }
 
+  /** Whether any node has reported instances or files of a service. */
+  isHeldAnywhere(service: string): boolean {
+    return this.core.records.table.group("holding", service)
+      .some(({ body }) => body.isHeld || body.isByHand || body.hasData || body.copy !== undefined);
+  }
+
   /** Returns what a node last published about a service. */
   statusOf(service: string, node: string): NodeStatus | undefined {
     return this.core.records.table.get("holding", service, node)?.body;

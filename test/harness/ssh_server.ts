@@ -21,6 +21,8 @@ export interface SshServerOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The options of nsenter(1) for the namespaces that sshd runs in. @default those of the test */
   readonly namespaces?: string;
+  /** Whether sshd asks `cell` for the keys of grants. @default false */
+  readonly asksCell?: boolean;
 }
 
 /**
@@ -38,7 +40,7 @@ export class SshServer implements Disposable {
   /** The settings with which ssh reaches this server. */
   readonly clientConfig = this.#path("ssh_config");
 
-  constructor({ cell, env = {}, namespaces }: SshServerOptions) {
+  constructor({ cell, env = {}, namespaces, asksCell = false }: SshServerOptions) {
     // As root, sshd demands the empty folder that its service makes.
     if (userInfo().uid === 0) mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
     const variables = Object.entries({ HOME: this.folder, PATH: "/usr/bin:/bin", ...env });
@@ -49,6 +51,7 @@ export class SshServer implements Disposable {
       `SetEnv ${variables.map(([name, value]) => `"${name}=${value}"`).join(" ")}`,
       "StrictModes no\nPasswordAuthentication no\nKbdInteractiveAuthentication no\nPermitUserRC no",
       "KexAlgorithms curve25519-sha256",
+      ...asksCell ? keysCommand(cell!, variables) : [],
     ]);
     const enter = namespaces === undefined ? "" : `nsenter ${namespaces} `;
     this.#write("ssh_config", [
@@ -63,8 +66,8 @@ export class SshServer implements Disposable {
   }
 
   /** The server of a node on loopback. */
-  static of(node: ClusterNode): SshServer {
-    return new SshServer({ cell: node.command, env: { CELL_HOME: node.home } });
+  static of(node: ClusterNode, options: Pick<SshServerOptions, "asksCell"> = {}): SshServer {
+    return new SshServer({ cell: node.command, env: { CELL_HOME: node.home }, ...options });
   }
 
   /** The server of a machine of the home stage: root logs in, and the agent runs as another user. */
@@ -82,6 +85,12 @@ export class SshServer implements Disposable {
   /** Admits a key that may only deploy. */
   addDeployKey(name: string): void {
     this.addKey(name, `restrict,command="${this.#path(".local/bin/cell")} ssh-server --deploy-only"`);
+  }
+
+  /** Makes a key that ssh uses for the host `name`, and that no file admits. Returns the path of the public key. */
+  newKey(name: string): string {
+    this.#makeKey(name);
+    return this.#path(`${name}.key.pub`);
   }
 
   /** The number of logins so far. */
@@ -112,4 +121,10 @@ export class SshServer implements Disposable {
   #path(name: string): string {
     return join(this.folder, name);
   }
+}
+
+/** sshd runs only a program that root owns, so `env` stands for the installed binary. */
+function keysCommand(cell: readonly string[], variables: readonly [string, string][]): string[] {
+  const words = [...variables.map((pair) => pair.join("=")), ...cell].map((word) => `"${word}"`).join(" ");
+  return [`AuthorizedKeysCommand /usr/bin/env ${words} ssh-keys %t %k`, `AuthorizedKeysCommandUser ${userInfo().username}`];
 }

@@ -57,6 +57,10 @@ describe.skipIf(lacksSsh())("a deploy key", () => {
     expect(await vps.call<string>("web", "page")).toBe("first typed");
   });
 
+  test("reads logs", async () => {
+    expect((await ok("logs web")).stdout).toContain("web@");
+  });
+
   test("sends only the changed files of a release, to each node", async () => {
     laptop.write("site/photo.jpg", "unchanged");
     const writtenAt = new Map(nodes.map(({ home }) => [home, new Set<number>()]));

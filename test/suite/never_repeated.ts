@@ -87,6 +87,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/programs/child_process",
   "test/programs/sites_at_gateway",
   "test/registry",
+  "test/remote/access",
   "test/remote/deploy_key",
   "test/remote/system_agent",
   "test/service/files_of_other_users",

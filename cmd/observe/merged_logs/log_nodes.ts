@@ -3,6 +3,7 @@ import { nodeFile, nodeIdOfHost, NUCLEUS, readNodeFile } from "../../../lib/host
 import { ALL_SERVICES } from "../../../lib/host/logs/mod.ts";
 import { findMember, type Member } from "../../../lib/service/agent_api/mod.ts";
 import { ANSWER_MS_MAX, connectToAgent, isAbsent } from "../../../lib/service/agent_client/mod.ts";
+import { remoteSession } from "../../remote/current_session.ts";
 import type { LogNode } from "./node_logs.ts";
 import { shutDownNodes } from "../../command/incomplete_answer.ts";
 
@@ -34,6 +35,7 @@ export async function nodesFor(service: string): Promise<LogNodes> {
   try {
     return await new Deadline(ANSWER_MS_MAX).within(askAgent(service), "asking the agent for other nodes");
   } catch (error) {
+    if (remoteSession() !== undefined) throw error;
     if (isAbsent(error) && !alone.isCluster) return alone;
     return { ...alone, gaps: [`these are the lines of this node only: ${toCellError(error).message}`] };
   }

@@ -11,6 +11,7 @@ import {
 } from "../../../lib/host/logs/mod.ts";
 import type { Member } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, ANSWER_MS_MAX, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { remoteSession } from "../../remote/current_session.ts";
 import { say } from "../../terminal/stderr.ts";
 import { agentLines } from "./agent_lines.ts";
 import type { NodeLine } from "./line_order.ts";
@@ -73,7 +74,7 @@ export class NodeLogs {
     const stage = service === ALL_SERVICES && request === undefined ? currentStage() : undefined;
     const isFiltered = (stage ?? this.only) !== undefined;
     const isWanted = (name: string): boolean => this.only?.includes(name) ?? stagedName(name, stage) === name;
-    if (this.node.isSelf) return isFiltered ? loggedServices().filter(isWanted) : [service];
+    if (this.#hasFiles) return isFiltered ? loggedServices().filter(isWanted) : [service];
     const agent = await (this.#agent ??= connectToAgent({ node: this.node.id, timeoutMs: ANSWER_MS_MAX }));
     if (request !== undefined) return [service];
     if (isFiltered) return (await agent.status()).services.map(({ name }) => name).filter(isWanted);
@@ -127,12 +128,16 @@ export class NodeLogs {
   async *#open(query: LogSelection): AsyncGenerator<LogLine, void, void> {
     const wanted = { ...query, ...query.since && { sinceMs: query.since.getTime() } };
     try {
-      if (!this.node.isSelf) yield* this.#agent === undefined ? [] : agentLines(await this.#agent, query);
+      if (!this.#hasFiles) yield* this.#agent === undefined ? [] : agentLines(await this.#agent, query);
       else if (query.request !== undefined) yield* findRequestLines(query.service, query.request);
       else yield* (query.follow ? followLogs : readLogs)(query.service, wanted);
     } catch (error) {
       if (toCellError(error).code !== "NOT_FOUND") throw error;
     }
+  }
+
+  get #hasFiles(): boolean {
+    return this.node.isSelf && remoteSession() === undefined;
   }
 
   get #answerMsMax(): number {

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import type { Variables } from "../../fleet/artifacts/mod.ts";
-import { bundlesFolder, type Claim, home, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { bundlesFolder, type Claim, home, keysDirectory, nameOwners, type NodeSettings } from "../../host/home/mod.ts";
 import { KEPT_FOLDER_VARIABLE } from "../../image/container/mod.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
@@ -13,6 +13,7 @@ import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../
 import { NodeImages } from "../images/mod.ts";
 import { CallAdapter, HostAdapter, LendAdapter } from "../open_network/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
+import { AccessService, GrantBook, ServiceNames } from "../rights/mod.ts";
 import { RunsService, RunWatch } from "../runs/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
@@ -63,6 +64,7 @@ export class AgentParts {
   readonly workers: NodeWorkers;
   readonly roleRenewal: RoleRenewal;
   readonly history: HistoryRecorder;
+  readonly grants: GrantBook;
   readonly runs: RunWatch;
   /** The objects that handle the agent's RPC methods. */
   readonly handlers: readonly object[];
@@ -129,6 +131,7 @@ export class AgentParts {
       findings: () => node.findings(),
       log,
     });
+    this.grants = new GrantBook(fleet, log);
     const handlers = roleHandlers(AGENT_SCHEMA, this.#createHandlers(node));
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }
@@ -246,10 +249,33 @@ export class AgentParts {
       }),
       new AuthorityService(cluster),
       this.history,
+      this.#createAccess(),
       new ReachRpcHandler(this.bridges),
       new CallAdapter(supervisor.deployed, log),
       this.openHost,
     ];
+  }
+
+  #createAccess(): AccessService {
+    const { services: { store }, cluster, kept, grants } = this;
+    const { fleet, artifacts } = kept;
+    const names = new ServiceNames({
+      fleet,
+      localServices: () => store.services().map(({ name }) => name),
+      localPackage: (service) => store.service(service)?.releases.at(-1)?.package,
+      waitingApp: (service) => artifacts.waitingApp(service),
+      hasTraces: (service) =>
+        kept.hasData(service) || artifacts.manager.settings.hasWaiting(service) ||
+        nameOwners().some((owner) => owner.service === service) ||
+        (cluster.network?.remoteNodes.instances(service).length ?? 0) > 0,
+    });
+    return new AccessService({
+      grants,
+      names,
+      fleet,
+      handlers: () => this.handlers,
+      record: (entry) => this.history.recordAccess(entry),
+    });
   }
 
   async #loadBundles(): Promise<object> {

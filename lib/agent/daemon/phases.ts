@@ -85,6 +85,7 @@ export function phasesOf(parts: AgentParts): Phases {
       { start: () => services.prune() },
       { stop: () => images.close(), giveWay: () => images.close(), close: () => images.close() },
       { start: () => notify.begin() },
+      { start: () => parts.grants.begin() },
       parts.lend,
       parts.backup,
       // The history ends before the drain, whose effects are no faults.

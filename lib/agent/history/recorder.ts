@@ -15,6 +15,7 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { keptFindings } from "../../service/findings/mod.ts";
 import { Journal, type KnownEntry } from "../../service/history/mod.ts";
+import { actingName } from "../../service/people/mod.ts";
 import { type AgentStart, startEntries } from "./agent_runs.ts";
 import { findingChanges } from "./findings.ts";
 import { KeptChanges } from "./kept.ts";
@@ -79,10 +80,16 @@ export class HistoryRecorder implements HistoryApi {
     const entry = this.#recentChanges().findLast((one) =>
       one.service === service && (one.release ?? NO_RELEASE) === release
     );
-    if (entry !== undefined && entry.user === undefined) {
-      this.#journal.add([Object.assign(entry, author)]);
+    const name = actingName();
+    if (entry !== undefined && entry.user === name && entry.commit === undefined) {
+      this.#journal.add([Object.assign(entry, author, name && { user: name })]);
     }
     return Promise.resolve();
+  }
+
+  async releaseCommit(service: string, releases: number[]): Promise<HistoryEntry | null> {
+    const entries = await this.#journal.select({ service });
+    return entries.findLast(({ release = NO_RELEASE, commit }) => commit && releases.includes(release)) ?? null;
   }
 
   /** Records the agent's start, and begins to watch. */
@@ -126,9 +133,16 @@ export class HistoryRecorder implements HistoryApi {
       this.#accepted.set(change.service, code.id);
     }
     const isKept = code !== undefined;
-    const entry: KnownEntry = { at: new Date(), node: cluster.name, ...change, ...isKept && key && { key } };
+    const user = actingName();
+    const at = new Date();
+    const entry: KnownEntry = { at, node: cluster.name, ...change, ...isKept && key && { key }, ...user && { user } };
     this.#changes = [...this.#recentChanges(), { ...entry }];
     this.#journal.add([entry]);
+  }
+
+  /** Records what a person has done or was refused, apart from the requests that `recordChange` gets. */
+  recordAccess(entry: Omit<KnownEntry, "at">): void {
+    this.#journal.add([{ at: new Date(), node: this.options.cluster.name, ...entry }]);
   }
 
   /** Records a fault on this node. */

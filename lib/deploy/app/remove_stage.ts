@@ -65,7 +65,8 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const isMeant = stageSelection(stage, kept, members, { asked, deletesData: options.deleteData === true });
   const services = kept.filter(isMeant);
   const others = kept.filter((name) => !isMeant(name));
-  const isLast = others.length === 0;
+  // A limited key does not see the other applications, which may still use the stage.
+  const isLast = others.length === 0 && !context.remote?.isLimited;
   await options.approve(services);
   await Promise.all(
     services.map((service) => options.deleteData ? removeQuietly(context, service) : removeKept(context, service)),

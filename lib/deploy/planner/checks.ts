@@ -16,6 +16,7 @@ import { checkHomeMajority } from "./home_majority.ts";
 import { checkPasswords, checkSecrets } from "./missing_secrets.ts";
 import { checkJoining } from "./joining_services.ts";
 import { checkMixedMachines } from "./mixed_machines.ts";
+import { checkNewerCommits } from "./newer_commits.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
 import { checkPublicPorts, exclusiveClaims } from "./public_ports.ts";
@@ -69,6 +70,7 @@ const CHECKS: readonly Check[] = [
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.
   { run: checkEvents, alone: ["built"], inApp: ["previewed"] },
+  { run: checkNewerCommits, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkRuns, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkBuildVariables, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkSharedEvents, alone: ["previewed"], inApp: ["previewed"] },

@@ -3,7 +3,7 @@ export { decommissionRole } from "./decommission_role.ts";
 export { followProgress } from "./follow_progress.ts";
 export { followRollout, settleKept, settleRelease, settleSideRelease } from "./follow_rollout.ts";
 export { findService, isOwn, ownAnswer, requireService } from "./own_service.ts";
-export { attribute, authorOf } from "./release_author.ts";
+export { attribute, authorOf, checkoutOf } from "./release_author.ts";
 export { hasBackupKey, lateNodes, losesBackupKey, removeFromNode, removeKept } from "./remove_kept.ts";
 export { confirmIfHarmful, type ConfirmRollback, runConsequences } from "./confirm_rollback.ts";
 export { undoRelease } from "./undo_release.ts";

@@ -38,8 +38,13 @@ function userName(): string {
   return SUDO_USER || USER || LOGNAME || sudoUser(effectiveUserId());
 }
 
+/** The root of the git checkout that contains `source`. */
+export function checkoutOf(source: string): string | undefined {
+  return foldersAbove(source).find((folder) => existsSync(join(folder, ".git")));
+}
+
 async function commitOf(source: string): Promise<SourceCommit | undefined> {
-  const cwd = foldersAbove(source).find((folder) => existsSync(join(folder, ".git")));
+  const cwd = checkoutOf(source);
   if (cwd === undefined) return undefined;
   const git = (...args: string[]): Promise<string | undefined> => gitOutput(cwd, args);
   const [head, changes] = await Promise.all([

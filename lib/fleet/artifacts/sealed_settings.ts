@@ -142,6 +142,11 @@ export class SealedSettings {
     return this.#waitingSettings(service) === undefined ? undefined : this.store.waitingApp(service);
   }
 
+  /** Whether secrets wait for a service's first release. */
+  hasWaiting(service: string): boolean {
+    return this.#waitingSettings(service) !== undefined;
+  }
+
   /** Records the application of a service's waiting secrets, if it has any. */
   setWaitingApp(service: string, app: string): void {
     if (this.#waitingSettings(service) !== undefined) this.store.setWaitingApp(service, app);

@@ -21,6 +21,8 @@ export interface TokenTerms {
    * or all services if that list is empty.
    */
   readonly observes: boolean;
+  /** The services that the token may observe although `observes` is false. An older gateway shows it none. */
+  readonly sees?: readonly string[];
   /** The rate limit in requests per second, which is also the largest burst. */
   readonly rate: number;
   /** When the token expires, in epoch milliseconds; null for never. */
@@ -87,9 +89,9 @@ export function revokeToken(idOrToken: string): string {
 /** Reads a token's record. Returns undefined if the file is missing or damaged, so the token allows nothing. */
 export function readToken(id: string): TokenRecord | undefined {
   return readJson(tokenPath(id), (record: TokenRecord) => {
-    const { sha256, services, observes, rate, expiresAtMs, name } = record;
+    const { sha256, services, observes, sees = [], rate, expiresAtMs, name } = record;
     const isWhole = record.id === id && typeof sha256 === "string" && typeof name === "string" &&
-      Array.isArray(services) && typeof observes === "boolean" && rate >= 1 &&
+      Array.isArray(services) && Array.isArray(sees) && typeof observes === "boolean" && rate >= 1 &&
       (expiresAtMs === null || Number.isFinite(expiresAtMs));
     return isWhole ? record : undefined;
   });

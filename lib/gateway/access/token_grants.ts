@@ -72,9 +72,10 @@ function stampOf(path: string): string | undefined {
   return stats && `${stats.ino} ${stats.ctimeMs} ${stats.size}`;
 }
 
-function grantOf({ services, observes }: TokenRecord, revoked: AbortSignal): Grant {
+function grantOf({ services, observes, sees }: TokenRecord, revoked: AbortSignal): Grant {
   const mayCall = (service: string): boolean => services.includes(service) || services.includes("*");
-  const maySee = (service: string): boolean => observes && (services.length === 0 || mayCall(service));
+  const maySee = (service: string): boolean =>
+    sees?.includes(service) ?? (observes && (services.length === 0 || mayCall(service)));
   const callLimit = `its token ${services.length === 0 ? "only observes" : `is for ${services.join(", ")}`}`;
-  return { observes, mayCall, maySee, callLimit, revoked };
+  return { observes: observes || sees !== undefined, mayCall, maySee, callLimit, revoked };
 }

@@ -46,6 +46,11 @@ export function isAccessLogName(name: string): boolean {
   return name.endsWith(ACCESS) && isServiceName(name.slice(0, -ACCESS.length));
 }
 
+/** The service that the name of a log, or an instance's id, belongs to. */
+export function serviceOfLog(name: string): string {
+  return isAccessLogName(name) ? name.slice(0, -ACCESS.length) : parseInstanceId(name)?.service ?? name;
+}
+
 /** The name of the log with the failed requests that a gateway's own log only counts. */
 export function repeatsLogName(gateway: string): string {
   return gateway + REPEATS;

@@ -50,6 +50,7 @@ export {
   loggedServices,
   removeLogs,
   repeatsLogName,
+  serviceOfLog,
 } from "./log_paths.ts";
 export { isCutNote, lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./copy_truncate.ts";

@@ -1,4 +1,5 @@
 import type { AgentApi } from "./supervision_api.ts";
+import type { AccessApi } from "./access_api.ts";
 import type { AppsApi } from "./apps_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { DataGateApi } from "./data_gate_api.ts";
@@ -38,6 +39,7 @@ export type AgentMethods =
   & AgentApi
   & FindingsApi
   & HistoryApi
+  & AccessApi
   & VerificationApi
   & SandboxApi
   & DataGateApi

@@ -11,7 +11,7 @@ export interface SourceCommit {
   isDirty: boolean;
 }
 
-/** The person and the commit behind a release, as the command states them. */
+/** The person and the commit behind a release, as the command states them. A grant's name overrides the user. */
 export interface ReleaseAuthor {
   user?: string;
   commit?: SourceCommit;
@@ -57,4 +57,6 @@ export interface HistoryApi {
   history(query: HistoryQuery): Promise<HistoryEntry[]>; // @remote @idempotent
   /** Adds its author to the latest change of a release that was requested here. An entry's author is never replaced. */
   attributeRelease(service: string, release: number, author: ReleaseAuthor): Promise<void>; // @remote @idempotent
+  /** The latest entry of this node that names a commit for one of a service's releases; null for none. */
+  releaseCommit(service: string, releases: number[]): Promise<HistoryEntry | null>; // @remote @idempotent
 }

@@ -2,11 +2,12 @@ import { DAY, HOUR, MINUTE, SECOND } from "../../base/mod.ts";
 import type { HistoryEntry, HistoryQuery } from "../agent_api/mod.ts";
 
 /** The kinds of entries about the changes that people make. */
-export const CHANGE_KINDS = ["deploy", "rollback", "undone", "secret", "change", "upgrade"] as const;
+export const CHANGE_KINDS = ["deploy", "rollback", "undone", "secret", "change", "upgrade", "access"] as const;
 
 /** The kinds that this version records. `--json` prints them, so they never change. */
 export type HistoryKind =
   | typeof CHANGE_KINDS[number]
+  | "refusal"
   | "crash"
   | "lease-lost"
   | "move"

@@ -5,7 +5,8 @@
  * (`lib/agent/history`). So the timeline still has the releases, failovers and outages of a node that is gone, or too
  * old to keep a journal. Entries about one event share a key, and become one line.
  *
- * The history is an aid, and no audit log: the times are those of each node's clock, and a command states its own user.
+ * The history is an aid, and no audit log: the times are those of each node's clock, and a command states its own user
+ * unless it has come with the key of a grant.
  */
 export { askHistory, type Timeline } from "./ask_history.ts";
 export { describeEntry, formatLength, type KnownEntry, selectEntries } from "./entry.ts";

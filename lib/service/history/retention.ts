@@ -10,7 +10,7 @@ export const SHARE_BYTES_MAX = 1 * MIB;
 /** The longest pause between two repeats of one entry. It exceeds the pauses of a crash loop. */
 const REPEAT_MS_MAX = 15 * MINUTE;
 
-const REPEATING: readonly string[] = ["crash", "lease-lost", "finding-opened"] satisfies HistoryKind[];
+const REPEATING: readonly string[] = ["crash", "lease-lost", "finding-opened", "refusal"] satisfies HistoryKind[];
 
 /**
  * Turns the lines of a journal into its entries. Repeats of a fault are counted, even if the numbers and ids in their
@@ -40,9 +40,9 @@ export function foldEntries(lines: readonly HistoryEntry[]): HistoryEntry[] {
   return [...entries];
 }
 
-function identityOf({ at, kind, node, service, release, key, isObserved, text }: HistoryEntry): string {
+function identityOf({ at, kind, node, service, release, key, isObserved, text, user }: HistoryEntry): string {
   const detail = REPEATING.includes(kind) ? key ?? text.replace(/[\da-f]{4,}|\d+/gi, "0") : `${at.getTime()} ${text}`;
-  return [kind, node, service, release, isObserved, detail].join("\n");
+  return [kind, node, service, release, isObserved, detail, kind === "refusal" && user].join("\n");
 }
 
 /**

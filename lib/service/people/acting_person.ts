@@ -2,7 +2,7 @@ import type { Peer } from "../../net/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { Grant } from "../agent_api/mod.ts";
 
-/** A person below `admin` on whose behalf the agent answers a call. */
+/** A person on whose behalf the agent answers a call. */
 export interface Person {
   readonly grant: Grant;
   /** Whether a service that the cluster knows belongs to the grant. False for a name that nobody has yet. */
@@ -21,6 +21,16 @@ export function bindPerson(peer: Peer, person: () => Person): void {
  * a handler and pass the answer on: work outside the call has no person, and a timer keeps that of the call that set it.
  */
 export function actingPerson(): Person | undefined {
+  const person = caller();
+  return person?.grant.level === "admin" ? undefined : person;
+}
+
+/** The name in the grant with which the current call was made, also for an admin. */
+export function actingName(): string | undefined {
+  return caller()?.grant.name;
+}
+
+function caller(): Person | undefined {
   const peer = currentCall()?.peer;
   return peer && people.get(peer)?.();
 }

@@ -1,0 +1,56 @@
+/** Lets sshd ask Cell for the keys of `cell access`. It concerns only logins as the agent's user. */
+import { shellText } from "../../lib/base/mod.ts";
+import { KEYS_COMMAND } from "../remote/protocol.ts";
+import { AGENT_USER, COMMAND_BINARY } from "../remote/setup_layout.ts";
+import type { OptionalStep } from "./packages.ts";
+
+/** The file that sshd includes. A `Match` ends with the file that it stands in. */
+export const SSHD_FILE = "/etc/ssh/sshd_config.d/cell.conf";
+/** Its text. sshd runs only a program that root owns. */
+export const SSHD_TEXT = `# cell setup writes this file, for the keys of cell access.
+Match User ${AGENT_USER}
+  AuthorizedKeysCommand ${COMMAND_BINARY} ${KEYS_COMMAND} %t %k
+  AuthorizedKeysCommandUser ${AGENT_USER}
+`;
+const FIND_SSHD = 'PATH="$PATH:/usr/sbin:/sbin"';
+/** A reload keeps the open connections. An sshd that its socket starts may not be running. */
+const RELOAD = `for unit in ssh sshd; do
+  if systemctl -q is-active $unit; then systemctl reload $unit; break; fi
+done`;
+
+/** The probes of `host_facts.ts` for these steps. */
+export const SSHD_PROBES = {
+  sshd: `${FIND_SSHD}; command -v sshd`,
+  sshdFile: `cat ${SSHD_FILE}`,
+};
+
+type SshdFacts = { readonly [name in keyof typeof SSHD_PROBES]: string };
+
+/**
+ * sshd runs a forced command through the user's shell, which `nologin` is not, and without PAM it refuses an account
+ * whose password is locked by "!". No password matches "*".
+ */
+export function planSshdKeys({ sshd, sshdFile }: SshdFacts): OptionalStep[] {
+  if (!sshd || sshdFile === SSHD_TEXT.trimEnd()) return [];
+  return [{
+    title: `let sshd ask Cell for the keys of the user ${AGENT_USER}, in ${SSHD_FILE}`,
+    script: `${FIND_SSHD}
+mkdir -p "$(dirname ${SSHD_FILE})" /run/sshd
+trap 'rm -f ${SSHD_FILE}' EXIT
+printf %s ${shellText(SSHD_TEXT, "sh")} > ${SSHD_FILE}
+chmod 644 ${SSHD_FILE}
+sshd -t
+sshd -T -C user=${AGENT_USER},host=localhost,addr=127.0.0.1 | grep -q ' ${KEYS_COMMAND} ' ||
+  { echo "sshd does not read ${SSHD_FILE}" >&2; exit 1; }
+case $(getent passwd ${AGENT_USER}) in */nologin | */false) usermod --shell /bin/sh --password '*' ${AGENT_USER}; esac
+trap - EXIT
+${RELOAD}`,
+    remedy: "Only `cell access` needs it. Put `Include /etc/ssh/sshd_config.d/*.conf` first in sshd_config, repeat the setup",
+  }];
+}
+
+/** The steps of `cell setup --remove`. */
+export function planSshdRemoval({ sshdFile }: SshdFacts): Pick<OptionalStep, "title" | "script">[] {
+  const script = `rm ${SSHD_FILE}\nusermod --shell /usr/sbin/nologin ${AGENT_USER}\n${RELOAD}`;
+  return sshdFile ? [{ title: `remove ${SSHD_FILE}, and the shell of the user ${AGENT_USER}`, script }] : [];
+}
