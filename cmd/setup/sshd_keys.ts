@@ -12,7 +12,6 @@ Match User ${AGENT_USER}
   AuthorizedKeysCommand ${COMMAND_BINARY} ${KEYS_COMMAND} %t %k
   AuthorizedKeysCommandUser ${AGENT_USER}
 `;
-const FIND_SSHD = 'PATH="$PATH:/usr/sbin:/sbin"';
 /** A reload keeps the open connections. An sshd that its socket starts may not be running. */
 const RELOAD = `for unit in ssh sshd; do
   if systemctl -q is-active $unit; then systemctl reload $unit; break; fi
@@ -20,7 +19,8 @@ done`;
 
 /** The probes of `host_facts.ts` for these steps. */
 export const SSHD_PROBES = {
-  sshd: `${FIND_SSHD}; command -v sshd`,
+  /** The line by which sshd reads `SSHD_FILE`. */
+  sshd: "grep -hi '^ *Include .*/etc/ssh/sshd_config.d/' /etc/ssh/sshd_config /usr/etc/ssh/sshd_config",
   sshdFile: `cat ${SSHD_FILE}`,
 };
 
@@ -34,18 +34,17 @@ export function planSshdKeys({ sshd, sshdFile }: SshdFacts): OptionalStep[] {
   if (!sshd || sshdFile === SSHD_TEXT.trimEnd()) return [];
   return [{
     title: `let sshd ask Cell for the keys of the user ${AGENT_USER}, in ${SSHD_FILE}`,
-    script: `${FIND_SSHD}
-mkdir -p "$(dirname ${SSHD_FILE})" /run/sshd
+    script: `mkdir -p "$(dirname ${SSHD_FILE})" /run/sshd
 trap 'rm -f ${SSHD_FILE}' EXIT
 printf %s ${shellText(SSHD_TEXT, "sh")} > ${SSHD_FILE}
 chmod 644 ${SSHD_FILE}
 sshd -t
 sshd -T -C user=${AGENT_USER},host=localhost,addr=127.0.0.1 | grep -q ' ${KEYS_COMMAND} ' ||
-  { echo "sshd does not read ${SSHD_FILE}" >&2; exit 1; }
+  { echo "another Match overrides ${SSHD_FILE}" >&2; exit 1; }
 case $(getent passwd ${AGENT_USER}) in */nologin | */false) usermod --shell /bin/sh --password '*' ${AGENT_USER}; esac
 trap - EXIT
 ${RELOAD}`,
-    remedy: "Only `cell access` needs it. Put `Include /etc/ssh/sshd_config.d/*.conf` first in sshd_config, repeat the setup",
+    remedy: "Only `cell access` needs it. Correct the settings of sshd, repeat the setup",
   }];
 }
 

@@ -229,6 +229,16 @@ describe.skipIf(lacksSsh())("people with grants", () => {
       .toEqual(["ann", undefined]);
   });
 
+  test("a name that a person has reserved is not hers once the owner has deployed it", async () => {
+    using session = new RawSession(ssh, "ann");
+    const agent = session.agent();
+    await agent.call("beginAppStep", ["shop", 0, ["billing"]]);
+    await vps.deploy("billing", "export const ping = (): number => 1;");
+    for (const [method, ...args] of [["secrets", "billing"], ["finishAppDeploy", "shop", []]] as const) {
+      expect(await agent.call(method, args).catch(({ code }) => code)).toBe("PERMISSION_DENIED");
+    }
+  });
+
   test("removal on another node ends a session, and lists the secrets", async () => {
     const following = laptop.start(words("logs orders -f --remote ann"), { env: ssh.env });
     await following.until(() => following.stdout.includes("orders is here"), "the log");

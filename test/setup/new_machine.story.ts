@@ -60,6 +60,14 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
     expect(stderr).not.toMatch(/does not (answer|listen)/);
   });
 
+  test("sshd admits the user cell by a grant, and other logins stay as they were", async () => {
+    expect((await vps.cell("status", "--remote", "cell@vps")).stderr).toContain("Permission denied");
+    await vps.shell("cell access add ann --key /etc/key.pub --app shop --can view");
+    expect(await vps.cell("status", "--remote", "cell@vps")).toMatchObject({ exit: 0 });
+    expect((await vps.cell("token", "create", "--remote", "cell@vps")).stderr).toContain("ann may only view shop");
+    expect(await vps.shell("/usr/sbin/sshd -T -C user=root | grep '^authorizedkeyscommand '")).toContain("none");
+  });
+
   test("the agent's subordinate ids follow those of other users", async () => {
     await vps.shell("echo ann:300000:65536 | tee /etc/subuid >/etc/subgid; echo cell:200000:10 >>/etc/subuid");
     await vps.cell("setup", "root@vps");
@@ -113,5 +121,10 @@ describe.skipIf(lacksSystemdMachine())("a new machine", () => {
       statSync(build).size,
     );
     await vps.shell(SERVES);
+  });
+
+  test("--remove takes the user cell out of sshd's settings, and its shell away", async () => {
+    expect(await vps.cell("setup", "root@vps", "--remove")).toMatchObject({ exit: 0 });
+    expect(await vps.shell("ls /etc/ssh/sshd_config.d; getent passwd cell | cut -d: -f7")).toBe("/usr/sbin/nologin\n");
   });
 });

@@ -5,7 +5,7 @@ import { AGENT_SCHEMA, type Grant, type Level } from "../../service/agent_api/mo
 import type { KnownEntry } from "../../service/history/mod.ts";
 import type { GrantBook } from "./grant_book.ts";
 import { Rights } from "./rights.ts";
-import type { ServiceNames } from "./service_names.ts";
+import type { NameFacts, ServiceNames } from "./service_names.ts";
 import { type AnyRow, rowOf } from "./table.ts";
 
 const LEVELS: readonly Level[] = ["view", "deploy", "admin"];
@@ -16,7 +16,7 @@ const WHAT_LENGTH_MAX = 100;
 /** The dependencies of `Guard`. */
 export interface GuardOptions {
   readonly grants: Pick<GrantBook, "ofKey" | "refresh">;
-  readonly names: Pick<ServiceNames, "identityOf" | "isFree" | "claim">;
+  readonly names: NameFacts & Pick<ServiceNames, "claim">;
   record(entry: Omit<KnownEntry, "at">): void;
 }
 

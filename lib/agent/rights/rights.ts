@@ -2,13 +2,13 @@ import { orElse, plainName, stagedName, stageSuffix } from "../../base/mod.ts";
 import { packageManifest, roleOf } from "../../package/mod.ts";
 import type { DeployRequest, Grant } from "../../service/agent_api/mod.ts";
 import { coversService, coversStage, type Person, type ServiceIdentity } from "../../service/people/mod.ts";
-import { identityIn, type ServiceNames } from "./service_names.ts";
+import { identityIn, type NameFacts } from "./service_names.ts";
 
 /** Answers where one grant holds. It remembers its answers, so it is made anew for each decision. */
 export class Rights implements Person {
   readonly #owned = new Map<string, boolean>();
 
-  constructor(readonly grant: Grant, private readonly names: Pick<ServiceNames, "identityOf" | "isFree">) {}
+  constructor(readonly grant: Grant, private readonly names: NameFacts) {}
 
   owns(service: string): boolean {
     return this.#owned.getOrInsertComputed(service, () => {
@@ -35,6 +35,12 @@ export class Rights implements Person {
     const { app = "", stage } = identityIn(stagedApp, "");
     return this.grant.apps.includes(app) && coversStage(this.grant, stage) &&
       services.every((service) => stagedName(service, stage) === service && this.reaches(service));
+  }
+
+  /** Whether the person may record `deployed`, and the services of an unfinished deploy, as an application's for good. */
+  mayRecord(stagedApp: string, deployed: readonly string[]): boolean {
+    return this.hasApp(stagedApp, deployed) &&
+      [...deployed, ...this.names.pendingOf(stagedApp)].every((one) => this.names.isDeployed(one) && this.owns(one));
   }
 
   /** Whether a stored package is the code of one of the person's services. */

@@ -12,6 +12,9 @@ const CLAIM: ExtensionType = { name: "access-claim", since: "0.5.0", version: 1,
 /** The number of claims that a node keeps, so that people cannot use up the slots that grants need. */
 export const CLAIMS_MAX = 200;
 
+/** The questions that `Rights` asks about names. */
+export type NameFacts = Pick<ServiceNames, "identityOf" | "isFree" | "isDeployed" | "pendingOf">;
+
 /** The dependencies of `ServiceNames`. */
 export interface ServiceNamesOptions {
   readonly fleet: Fleet;
@@ -31,7 +34,18 @@ export class ServiceNames {
   all(): string[] {
     const { fleet: { view }, localServices } = this.options;
     const names = new Set([...view?.names() ?? [], ...localServices()]);
-    return [...names].filter((name) => this.#packageOf(name) !== undefined).sort();
+    return [...names].filter((name) => this.isDeployed(name)).sort();
+  }
+
+  isDeployed(service: string): boolean {
+    return this.#packageOf(service) !== undefined;
+  }
+
+  /** The deployed services that the end of an unfinished deploy of APP or APP/STAGE would record as its own. */
+  pendingOf(stagedApp: string): string[] {
+    const members = this.options.fleet.view?.apps().members() ?? [];
+    return members.filter(({ app, isPending, isKept }) => app === stagedApp && isPending && isKept)
+      .map(({ service }) => service);
   }
 
   /** Undefined for a built-in service, and for a name that nobody has. */
@@ -40,9 +54,12 @@ export class ServiceNames {
     const { fleet: { view }, waitingApp } = this.options;
     const sha256 = this.#packageOf(service);
     const manifest = sha256 === undefined ? undefined : orElse(() => packageManifest(sha256), undefined);
-    const recorded = view?.apps().latest(service)?.app ?? (sha256 === undefined ? waitingApp(service) : undefined);
-    if (recorded !== undefined) return identityIn(recorded, service);
     if (manifest !== undefined) return { service, app: manifest.app?.name, stage: manifest.stage?.name };
+    const record = view?.apps().latest(service);
+    // A deploy that began while the name was free says nothing about a release that somebody else has made since.
+    const proved = record?.isPending && record.release === 0 ? undefined : record?.app;
+    const recorded = sha256 === undefined ? record?.app ?? waitingApp(service) : proved;
+    if (recorded !== undefined) return identityIn(recorded, service);
     const claimed = this.#claimOf(service);
     if (claimed !== undefined || this.isFree(service)) return claimed;
     return { service, app: undefined, stage: view?.plan(service)?.size.isStaged ? stageSuffix(service) : undefined };
@@ -51,7 +68,7 @@ export class ServiceNames {
   /** Whether a new service of this name would replace and inherit nothing. */
   isFree(service: string): boolean {
     const { fleet: { view }, hasTraces } = this.options;
-    return isUserName(service) && this.#packageOf(service) === undefined && !view?.isHeldAnywhere(service) &&
+    return isUserName(service) && !this.isDeployed(service) && !view?.isHeldAnywhere(service) &&
       view?.apps().latest(service) === undefined && !hasTraces(service);
   }
 

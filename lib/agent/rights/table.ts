@@ -53,7 +53,6 @@ const APP_STEP = {
   ...DEPLOY,
   ...NO_ROLE,
   on: (_app: string, services: string[]) => services,
-  when: (rights: Rights, app: string, services: string[]) => rights.hasApp(app, services),
 };
 const IMAGE = { ...DEPLOY, ...ANY, on: named };
 const LOG_LINES = {
@@ -152,9 +151,10 @@ const TABLE: Table = {
   beginAppStep: {
     ...DEPLOY, ...NO_ROLE,
     on: (_app, _step, services) => services,
-    when: (rights, app, _step, services) => rights.hasApp(app, services),
+    when: (rights, app, _step, services) => rights.hasApp(app, services) && rights.mayRecord(app, []),
   },
-  finishAppDeploy: APP_STEP, cancelAppDeploy: APP_STEP,
+  finishAppDeploy: { ...APP_STEP, when: (rights, app, services) => rights.mayRecord(app, services) },
+  cancelAppDeploy: { ...APP_STEP, when: (rights, app, services) => rights.hasApp(app, services) },
   restoreAppMember: {
     ...DEPLOY, ...NO_ROLE,
     on: (_, service) => service,
@@ -192,7 +192,9 @@ const TABLE: Table = {
   acceptUnrestored: { ...DEPLOY_ONE, notes: () => "it goes on without its restored data" },
 
   // Workflows and events. The names of events belong to no application.
-  retryRuns: DEPLOY_ONE, cancelRuns: DEPLOY_ONE,
+  // The node that owns the runs records the change, and may not know the person.
+  retryRuns: { ...DEPLOY_ONE, notes: () => "a retry of runs was requested" },
+  cancelRuns: { ...DEPLOY_ONE, notes: () => "a cancellation of runs was requested" },
   runMisfits: { ...DEPLOY_ONE, ...NO_ROLE },
   acceptRunMisfits: { ...DEPLOY_ONE, ...NO_ROLE, notes: () => "runs that do not fit a release were accepted" },
   eventParties: { ...VIEW, ...ANY, shows: owned }, schedules: { ...VIEW, ...ANY, shows: ownedHandlers },
