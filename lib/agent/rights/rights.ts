@@ -56,8 +56,12 @@ export class Rights implements Person {
     if (!this.reaches(request.service) || !this.hasPackage(request.package)) return false;
     const identity = identityOfRelease(request);
     const { service, app, stage } = identity;
-    const isOwnApp = app === undefined || this.grant.apps.includes(app) || app === this.names.identityOf(service)?.app;
-    return isOwnApp && stagedName(service, stage) === service && coversService(this.grant, identity);
+    return (app === undefined || this.mayJoin(service, app)) && stagedName(service, stage) === service && coversService(this.grant, identity);
+  }
+
+  /** Whether the person may put a service into an application: one of the grant's, or the one that it is in. */
+  mayJoin(service: string, app: string): boolean {
+    return this.grant.apps.includes(app) || app === this.names.identityOf(service)?.app;
   }
 
   /** Whose a name is that the person reaches. */

@@ -58,8 +58,10 @@ export class ServiceNames {
     const record = view?.apps().latest(service);
     // A deploy that began while the name was free says nothing about a release that somebody else has made since.
     const proved = record?.isPending && record.release === 0 ? undefined : record?.app;
-    const recorded = sha256 === undefined ? record?.app ?? waitingApp(service) : proved;
+    const recorded = sha256 === undefined ? record?.app : proved;
     if (recorded !== undefined) return identityIn(recorded, service);
+    const waiting = sha256 === undefined ? waitingApp(service) : undefined;
+    if (waiting !== undefined) return { service, app: waiting, stage: stageSuffix(service) };
     const claimed = this.#claimOf(service);
     if (claimed !== undefined || this.isFree(service)) return claimed;
     return { service, app: undefined, stage: view?.plan(service)?.size.isStaged ? stageSuffix(service) : undefined };

@@ -90,10 +90,8 @@ const TABLE: Table = {
   findings: { ...VIEW, ...ANY, shows: (all, rights) => all.filter(({ service }) => service && rights.owns(service)) },
   history: {
     ...VIEW,
-    shows: (entries, rights) => entries.filter(({ service, kind, user }) =>
-      service === undefined
-        ? kind.startsWith("node-")
-        : rights.owns(service) || (kind === "refusal" && user === rights.grant.name)
+    shows: (entries, rights) => entries.filter(({ service, kind }) =>
+      service === undefined ? kind.startsWith("node-") : rights.owns(service)
     ),
   },
   publicNode: {
@@ -161,7 +159,7 @@ const TABLE: Table = {
     when: (rights, app, service) => rights.hasApp(app, [service]),
     claims: (rights, _, service) => rights.identityOf(service),
   },
-  setWaitingApp: { ...DEPLOY_ONE, ...NO_ROLE, when: (rights, service, app) => rights.hasApp(app, [service]) },
+  setWaitingApp: { ...DEPLOY_ONE, ...NO_ROLE, when: (rights, service, app) => rights.mayJoin(service, app) },
   stageData: { ...DEPLOY, shows: ownedNames },
   deleteStageData: { ...DEPLOY_ONE, notes: () => "its data was deleted" },
   // All applications share a stage's name.
