@@ -250,7 +250,9 @@ describe.skipIf(lacksSsh())("people with grants", () => {
 
   test("expiry ends a session", async () => {
     await grant("tim", "--app shop --can view");
-    const [{ key }] = (await vps.json<ListedGrant[]>(["access", "--json"])).filter(({ name }) => name === "tim") as [ListedGrant];
+    const [{ key }] = (await vps.json<ListedGrant[]>(["access", "--json"])).filter(({ name }) => name === "tim") as [
+      ListedGrant,
+    ];
     const until = new Date(Date.now() + 8000);
     await vps.ask("addGrant", { name: "tim", key, level: "view", apps: ["shop"], stages: [], until });
     const { exit, stderr } = await cell("tim", "logs orders -f");

@@ -56,7 +56,8 @@ export class Rights implements Person {
     if (!this.reaches(request.service) || !this.hasPackage(request.package)) return false;
     const identity = identityOfRelease(request);
     const { service, app, stage } = identity;
-    return (app === undefined || this.mayJoin(service, app)) && stagedName(service, stage) === service && coversService(this.grant, identity);
+    return (app === undefined || this.mayJoin(service, app)) && stagedName(service, stage) === service &&
+      coversService(this.grant, identity);
   }
 
   /** Whether the person may put a service into an application: one of the grant's, or the one that it is in. */
