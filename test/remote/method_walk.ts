@@ -94,8 +94,14 @@ function sample(type: Type, name: string, subject: Subject): unknown {
         : ["package", "sha256", "base"].includes(name)
         ? subject.package
         : subject.service;
+    case "tuple":
+      return type.items.map((item) => sample(item.type, name, subject));
+    case "map":
+      return new Map();
     case "literal":
       return type.value;
+    case "null":
+      return null;
     case "boolean":
       return false;
     case "bytes":
