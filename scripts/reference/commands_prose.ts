@@ -35,6 +35,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "operating/gateway": ["gateway"],
   "operating/https": ["domains"],
   "operating/monitoring": ["dashboard"],
+  "operating/access": ["access"],
   "operating/notifications": ["notify"],
   "operating/releases": ["rollback"],
   "operating/routing": ["route"],
