@@ -87,6 +87,7 @@ export class FakeAgent {
       yield await Promise.resolve({ to: null, moved: none, left: none, problem: null });
     },
     attributeRelease: () => {},
+    releaseCommit: () => null,
     previewDeploy: ({ service }: DeployRequest) => ({ service, isNew: !this.services.has(service), changes: [] }),
     previewKeep: ({ service }: DeployRequest) => ({ service, isNew: false, changes: [] }),
     deployScaled: (request: DeployRequest) =>

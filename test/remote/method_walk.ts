@@ -71,6 +71,7 @@ export async function walk(
 
 async function firstOf(items: AsyncIterable<unknown>): Promise<unknown> {
   for await (const item of items) return item;
+  return undefined;
 }
 
 function sample(type: Type, name: string, subject: Subject): unknown {

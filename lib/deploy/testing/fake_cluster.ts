@@ -108,6 +108,7 @@ export class FakeCluster implements AsyncDisposable {
     const methods: Partial<Record<keyof AgentClient, unknown>> = {
       members: none,
       attributeRelease: none,
+      releaseCommit: () => Promise.resolve(null),
       services: none,
       sites: async () =>
         [...this.running].flatMap(([service, id]) => {
