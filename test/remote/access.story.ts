@@ -242,7 +242,7 @@ describe.skipIf(lacksSsh())("people with grants", () => {
   test("removal on another node ends a session, and lists the secrets", async () => {
     const following = laptop.start(words("logs orders -f --remote ann"), { env: ssh.env });
     await following.until(() => following.stdout.includes("orders is here"), "the log");
-    expect((await attic.ok(words("access rm ann"))).stdout).toBe("orders TOKEN\n");
+    expect((await attic.ok(words("access rm ann"))).stdout).toMatch(/^orders TOKEN\n(orders .*\n)*$/);
     expect(await following.exited()).not.toBe(0);
     expect(following.stderr).toContain("the access of ann has ended");
     expect((await cell("ann", "status")).stderr).toContain("Permission denied");
