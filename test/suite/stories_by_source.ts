@@ -15,6 +15,7 @@ const DEPLOY_STORIES = [
 export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   ".github": ["test/release/workflows"],
   "bin": ["test/project/installed_from_npm"],
+  "cmd/access": ["test/remote"],
   "cmd/bundle": ["test/bundles"],
   "cmd/call": ["test/service"],
   "cmd/cli": ["test/docs", "test/service/operator_shell_session", "test/remote", "test/setup"],
