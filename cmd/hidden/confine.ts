@@ -2,4 +2,4 @@
  * `cell __confine HOW COMMAND...`: restricts this process with Landlock, and then executes a worker's command in its
  * place.
  */
-export { launchConfined as main } from "../../lib/host/sandbox/mod.ts";
+export { runLauncher as main } from "../../lib/host/sandbox/mod.ts";

@@ -1,4 +1,4 @@
-import { launchConfined } from "../../lib/host/sandbox/mod.ts";
+import { runLauncher } from "../../lib/host/sandbox/mod.ts";
 import { runTrial, TRIAL_LAUNCHER } from "../../lib/package/mod.ts";
 
 /**
@@ -6,6 +6,6 @@ import { runTrial, TRIAL_LAUNCHER } from "../../lib/package/mod.ts";
  * open. With `TRIAL_LAUNCHER` instead of the folder, it launches the trial's sandbox.
  */
 export async function main([folder = "", ...launch]: string[]): Promise<void> {
-  if (folder === TRIAL_LAUNCHER) launchConfined(launch);
+  if (folder === TRIAL_LAUNCHER) runLauncher(launch);
   await runTrial(folder, await import("../../sdk/mod.ts"));
 }

@@ -46,3 +46,18 @@ export function shortName(service: string, { app, stage }: NameScope): string {
   const plain = plainName(service, stage?.name);
   return app?.prefixed.find((name) => prefixedName(name, app) === plain) ?? plain;
 }
+
+/**
+ * Returns the realm of a service: APP, or APP/STAGE in a stage. A service outside of an application stands for one.
+ * Confined code reaches only its own realm.
+ */
+export function realmOf({ service, app, stage }: NameScope & { readonly service: string }): string {
+  const name = app?.name ?? plainName(service, stage?.name);
+  return stage === undefined ? name : `${name}/${stage.name}`;
+}
+
+/** The reverse of `realmOf`. */
+export function realmParts(realm: string): { app: string; stage: string | undefined } {
+  const [app = "", stage] = realm.split("/");
+  return { app, stage };
+}

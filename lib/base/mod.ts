@@ -112,6 +112,8 @@ export {
   type NetworkMember,
   PEERS_MAX,
   prefixedName,
+  realmOf,
+  realmParts,
   shortName,
 } from "./app_names.ts";
 export * from "./unreachable_nodes.ts";

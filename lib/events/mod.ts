@@ -28,6 +28,7 @@
  */
 export {
   absentNodeFindings,
+  type Audience,
   type BundledEvents,
   DeadLetterFindings,
   EventHub,

@@ -66,6 +66,13 @@ export interface LeasePort extends FleetLeases {
 /** Gives the fleet the agent's deploy checks, and information about locally deployed services. */
 export interface DeployPort {
   /**
+   * Returns the request with the confined form of its package, if a limited person makes it or the service is confined.
+   * Throws PERMISSION_DENIED for what such a release may not have.
+   */
+  confine(request: KeepRequest): Promise<KeepRequest>;
+  /** Whether a package has the mark of `confine`. Fetches the package. */
+  isConfined(service: string, sha256: string): Promise<boolean>;
+  /**
    * Validates a cluster-wide deploy like that of a node's own service. Returns the package's species, the hash of its
    * API.
    */

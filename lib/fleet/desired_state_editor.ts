@@ -66,6 +66,8 @@ import {
   waitForSecretsRollout,
 } from "./secret_safety_checks.ts";
 import { assertCanary, assertMayOverlap, assertParallel, conditionsBeside } from "./species_checks.ts";
+import { actingPerson } from "../service/people/mod.ts";
+import { unconfinedError } from "../service/mod.ts";
 
 /** The dependencies of a `DesiredStateEditor`. */
 export interface EditorOptions {
@@ -92,7 +94,8 @@ export class DesiredStateEditor {
   constructor(private readonly options: EditorOptions) {}
 
   /** See `FleetApi.keep`. */
-  async keep(asked: KeepRequest): Promise<KeepAnswer> {
+  async keep(given: KeepRequest): Promise<KeepAnswer> {
+    const asked = await this.confined(given);
     const { service, package: sha256 } = asked;
     const { fleet, deploys, artifacts } = this.options;
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
@@ -148,6 +151,11 @@ export class DesiredStateEditor {
       if (current === undefined) artifacts.endWaiting(service, next.id);
       return answerOf(service, next.releases[0]!, current === undefined ? "created" : "swapping", warnings);
     });
+  }
+
+  /** See `DeployPort.confine`. */
+  confined(request: KeepRequest): Promise<KeepRequest> {
+    return this.options.deploys.confine(request);
   }
 
   /**
@@ -253,6 +261,10 @@ export class DesiredStateEditor {
     }
     const release = { service, package: earlier.package, settings: earlier.settings, where };
     const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
+    const bringsSecrets = current !== undefined && settings !== earlier.settings;
+    if (bringsSecrets && actingPerson() !== undefined && await deploys.isConfined(service, current.package)) {
+      await this.#assertConfined(`taking its secrets back to release ${earlier.number}`, service, [earlier]);
+    }
     await this.options.deploys.assertHostsFree(service, earlier.package, restored ? "siblings" : []);
     this.#assertStill(session, service, current);
     const code = changes.rollback(service, earlier, settings, beside, conditions);
@@ -294,6 +306,7 @@ export class DesiredStateEditor {
     setAside: () => Promise<void>,
   ): Promise<KeepAnswer | null> {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
+    const isLimited = actingPerson() !== undefined;
     return this.#serialized(service, async (session) => {
       const { changes, core, secrets } = session;
       assertReachable(session, service);
@@ -303,6 +316,9 @@ export class DesiredStateEditor {
       if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
       const { releases, size } = changes.require(service);
       const current = releases[0]!;
+      // If a trial fails, the release before it gets the secrets.
+      const receivers = [...releases, ...changes.proved(service).slice(0, 1)];
+      if (isLimited) await this.#assertConfined("changing its secrets", service, receivers);
       changes.assertPlaceable(service, size);
       const release = { ...current, service, where: size.where };
       const listed = await this.options.artifacts.listedSecrets(release);
@@ -323,6 +339,13 @@ export class DesiredStateEditor {
       const [next] = drafts.flatMap(({ body }) => body.kind === "code" ? body.releases : []);
       return answerOf(service, next!, "swapping", warnings);
     });
+  }
+
+  /** A variable such as `LD_PRELOAD` runs code, so a limited person's secrets reach only confined releases. */
+  async #assertConfined(attempted: string, service: string, releases: readonly Release[]): Promise<void> {
+    for (const release of releases) {
+      if (!await this.options.deploys.isConfined(service, release.package)) throw unconfinedError(service, attempted);
+    }
   }
 
   /** The changes of secrets that a release lacks, by default the current one. Throws UNAVAILABLE. */

@@ -32,13 +32,16 @@
 export {
   assertOwnSandbox,
   assertStageReaches,
+  confinementOf,
   isAllowed,
   isSandboxed,
   networkOfAddress,
   originOf,
   parseAccessList,
+  sharesWith,
   stageOfPeer,
   stageRefusal,
+  unconfinedError,
 } from "./access/mod.ts";
 export {
   canaryLink,

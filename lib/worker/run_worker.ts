@@ -8,7 +8,7 @@ import {
   originIn,
   SECRET_NAMES_VARIABLE,
 } from "../service/agent_api/mod.ts";
-import { answerWithin, CellError, shortName } from "../base/mod.ts";
+import { answerWithin, CellError, realmOf, shortName } from "../base/mod.ts";
 import {
   claimInstance,
   currentStage,
@@ -60,6 +60,7 @@ import { sandboxAdviser } from "./sandbox_error_advice.ts";
 import { claimThroughAgent } from "./sandboxed_name_claim.ts";
 import { handleSignals, type Signals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
+import { connectIfConfined } from "../host/sandbox/mod.ts";
 
 /** The options of `runWorker`. */
 export interface WorkerOptions {
@@ -188,6 +189,7 @@ async function start(
   }
   // A site runs no code of its own.
   if (manifest.entry !== "") await protectOtherReleases(opened);
+  if (manifest.isConfined) connectIfConfined(note);
   const origin = { species: schema.species, release };
   const folder = ownFolder();
   const claim = folder === undefined
@@ -226,6 +228,8 @@ async function start(
   process.argv.splice(1, Infinity, entry);
   const serving = {
     allow: manifest.allow,
+    // The author of an installed package could name any application.
+    realm: originIn(process.env) === undefined ? realmOf(manifest) : undefined,
     isPublic: manifest.isPublic,
     routing: manifest.routing,
     drainTimeoutMs: settings?.drainTimeoutMs,

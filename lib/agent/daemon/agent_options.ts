@@ -8,7 +8,7 @@ export interface AgentOptions extends RolesOptions {
   readonly log: (line: string) => void;
   /** Runs a worker; SERVICE, NUMBER, RELEASE and the package's SHA-256 are appended. */
   readonly workerCommand: readonly string[];
-  /** The command that runs `launchConfined`. Without it, workers run without a sandbox. */
+  /** The command that runs `runLauncher`. Without it, workers run without a sandbox. */
   readonly confineCommand?: readonly string[];
   /** Runs a bridge to other nodes (`lib/agent/socket_bridge`); its arguments are appended. */
   readonly bridgeCommand: readonly string[];

@@ -178,7 +178,7 @@ export class AgentParts {
       onAborted: (service, release, failure) => this.history.recordFault(undoneEntry(service, release, failure)),
       onApplied: () => this.events.scheduleRefresh(),
       workerCommand,
-      sandboxes: confineCommand && new ReleaseSandboxes(confineCommand, log),
+      sandboxes: confineCommand && new ReleaseSandboxes(confineCommand, log, () => this.cluster.overview.hosts()),
       heartbeatMs: settings.heartbeatMs,
       log,
     });

@@ -1,8 +1,9 @@
 import { existsSync } from "node:fs";
-import { logFailure, SECOND } from "../../base/mod.ts";
+import { logFailure, realmOf, SECOND } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { type Fleet, isPinned, obeys } from "../../fleet/mod.ts";
 import type {
+  Audience,
   BundledEvents,
   DeadLetterFindings,
   EventCluster,
@@ -36,6 +37,7 @@ interface EventRelease extends Omit<LocalParty, "instances"> {
 
 interface PackageEvents {
   readonly events: ServiceEvents | undefined;
+  readonly audience: Audience;
 }
 
 /** Connects `lib/events` with this agent's supervisor and network, and loads it on first use. */
@@ -268,7 +270,9 @@ export class EventHubAdapter {
         if (events === undefined) return [];
         const isCandidate = role === "candidate";
         const sinceMs = createdAt.getTime();
-        const party = { service: name, sinceMs, isCandidate, package: sha256, events: JSON.stringify(events) };
+        // The author of an installed package could name any application.
+        const text = JSON.stringify({ ...events, ...marks.origin === undefined && { audience: read!.audience } });
+        const party = { service: name, sinceMs, isCandidate, package: sha256, events: text };
         return [{ number, party, events, share: isCandidate ? marks.canary?.share ?? null : null }];
       })
     );
@@ -277,6 +281,10 @@ export class EventHubAdapter {
   }
 
   #read(service: string, sha256: string): PackageEvents | undefined {
-    return logFailure(this.log, `warn: ${service} gets no events`, () => ({ events: packageManifest(sha256).events }));
+    return logFailure(this.log, `warn: ${service} gets no events`, () => {
+      const manifest = packageManifest(sha256);
+      const { events, isConfined, allow } = manifest;
+      return { events, audience: { realm: realmOf(manifest), isConfined, allow } };
+    });
   }
 }

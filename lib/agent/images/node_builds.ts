@@ -51,8 +51,11 @@ export class NodeBuilds {
     return { ...problem !== undefined && { problem }, memoryBytes: tightestMemory().bytes };
   }
 
-  /** Throws FAILED_PRECONDITION if the build fails, and RESOURCE_EXHAUSTED if it exceeds a limit. */
-  async build(order: BuildOrder, onLine: (line: string) => Promise<void>, cancelled: AbortSignal): Promise<BuiltImage> {
+  /**
+   * Throws FAILED_PRECONDITION if the build fails, and RESOURCE_EXHAUSTED if it exceeds a limit. The build does not reach
+   * the `closed` networks.
+   */
+  async build(order: BuildOrder, onLine: (line: string) => Promise<void>, cancelled: AbortSignal, closed?: readonly string[]): Promise<BuiltImage> {
     const { service } = order;
     assertServiceName(service);
     const { problem } = this.describe();
@@ -61,7 +64,7 @@ export class NodeBuilds {
     await this.options.makeRoom(!hasRoom());
     if (this.#builds > 0) await onLine("waiting for another build on this node");
     this.#builds++;
-    const built = this.#turns.run("", () => this.#buildLimited(complete, onLine, cancelled)).finally(() =>
+    const built = this.#turns.run("", () => this.#buildLimited(complete, onLine, cancelled, closed)).finally(() =>
       this.#builds--
     );
     // The deploy need not wait for this, but the next build does.
@@ -109,6 +112,7 @@ export class NodeBuilds {
     order: BuildahOrder,
     onLine: (line: string) => Promise<void>,
     cancelled: AbortSignal,
+    closed: readonly string[] | undefined,
   ): ReturnType<typeof buildWithBuildah> {
     const limiter = this.options.limiter();
     const memoryBytes = Math.floor(SHARE.memory * tightestMemory().availableBytes);
@@ -125,6 +129,7 @@ export class NodeBuilds {
       buildWithBuildah(order, {
         start: (spawn) => limiter?.start(plan, spawn) ?? spawn({}),
         signal,
+        closed,
         onLine: (line) => onLine(withoutSecrets(line)),
       }),
     ]);

@@ -123,6 +123,7 @@ export function containerOrder(
     ...keptName !== undefined && { keptFolder: join(keptFoldersIn(plan, sha256), keptName) },
     bubblewrap: bubblewrapPath(),
     ...plan.container!,
+    closed: plan.confined?.outbound?.closed,
     ...running && { running },
   };
 }

@@ -41,3 +41,4 @@ export { workerEnvironment } from "./worker_environment.ts";
 export { unpackedImageOf } from "./image_sandbox.ts";
 export { lowerPriority, raiseAgentPriority } from "./priority.ts";
 export { hostPathsOfPackage, pendingPathsOfPackage } from "./host_paths.ts";
+export { assertConfinable } from "./confined_packages.ts";

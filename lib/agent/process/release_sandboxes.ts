@@ -1,64 +1,12 @@
 import { mkdirSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
-import { CellError, logFailure, SECOND, toCellError } from "../../base/mod.ts";
-import {
-  assertSandboxed,
-  bubblewrapConfiner,
-  canEnterSandboxes,
-  canLauncherMount,
-  CAPSID_DEFAULTS,
-  chooseLentSandbox,
-  chooseSandbox,
-  type ChosenSandbox,
-  type Confiner,
-  deviceGap,
-  enterSandbox,
-  enterSandboxConfined,
-  hasOwnBinary,
-  type InstalledPrograms,
-  installedPrograms,
-  landlockConfiner,
-  landlockGaps,
-  type Launch,
-  lentSandboxProblem,
-  Limiter,
-  localPathProblem,
-  makeOwnFolder,
-  mayLauncherMount,
-  planLentSandbox,
-  planSandbox,
-  renewResolverCopies,
-  replacedFiles,
-  type SandboxPlan,
-  type SandboxView,
-  shareIpc,
-  viewOf,
-  withMounts,
-  workerNetwork,
-} from "../../host/sandbox/mod.ts";
-import {
-  assetFolder,
-  dataDirectory,
-  formatInstanceId,
-  home,
-  localSecret,
-  NETWORK_VARIABLE,
-  OWN_FOLDER_VARIABLE,
-  SANDBOX_VARIABLE,
-} from "../../host/home/mod.ts";
+import { CellError, logFailure, realmOf, SECOND, toCellError } from "../../base/mod.ts";
+import { assertSandboxed, bubblewrapConfiner, canEnterSandboxes, canLauncherMount, capOf, CAPSID_DEFAULTS, chooseLentSandbox, chooseSandbox, type ChosenSandbox, type Confiner, deviceGap, enterSandbox, enterSandboxConfined, hasOwnBinary, type InstalledPrograms, installedPrograms, landlockConfiner, landlockGaps, type Launch, lentSandboxProblem, Limiter, localPathProblem, makeOwnFolder, mayLauncherMount, outboundProblem, planLentSandbox, planSandbox, renewResolverCopies, replacedFiles, reviewConfinement, type SandboxPlan, type SandboxView, shareIpc, viewOf, withConfinement, withMounts, workerNetwork } from "../../host/sandbox/mod.ts";
+import { assetFolder, dataDirectory, formatInstanceId, home, localSecret, NETWORK_VARIABLE, OWN_FOLDER_VARIABLE, recordConfinement, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { makeLogFiles } from "../../host/logs/mod.ts";
 import type { FolderMount } from "../../host/sys/mod.ts";
 import { withContainerOrder } from "../../image/container/mod.ts";
-import {
-  completePackage,
-  packageManifest,
-  packagePath,
-  prepareView,
-  programSettings,
-  roleOf,
-  serviceFiles,
-  showsFiles,
-} from "../../package/mod.ts";
+import { completePackage, packageManifest, type PackageManifest, packagePath, prepareView, programSettings, roleOf, serviceFiles, showsFiles } from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import { cronWarnings } from "./cron_warnings.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer, workerVariables } from "./image_sandbox.ts";
@@ -66,6 +14,7 @@ import { prepareStage } from "./release_stage.ts";
 import { ipcPartners, type RunningInstance } from "./running_sandboxes.ts";
 import type { WorkerCode } from "./worker_code.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
+import { assertConfinable } from "./confined_packages.ts";
 
 /** The warning for a release whose processes cannot mount their own view. */
 const SHARED_FILES_WARNING =
@@ -96,8 +45,12 @@ export class ReleaseSandboxes {
   /** The sandboxes for which a problem with the resolver's files has been logged. */
   readonly #toldOfResolver = new WeakSet<SandboxPlan>();
 
-  /** `launcher` is the command that calls `launchConfined`: this program and a subcommand. */
-  constructor(private readonly launcher: readonly string[], private readonly log: (line: string) => void) {
+  /** `launcher` is the command that calls `runLauncher`: this program and a subcommand. */
+  constructor(
+    private readonly launcher: readonly string[],
+    private readonly log: (line: string) => void,
+    private readonly nodeHosts: () => string[],
+  ) {
     this.#bubblewrap = { machine: bubblewrapConfiner("machine", launcher), own: bubblewrapConfiner("own", launcher) };
     this.#landlock = landlockConfiner(launcher);
     this.limiter = new Limiter({ home: home(), log });
@@ -114,7 +67,8 @@ export class ReleaseSandboxes {
     const manifest = packageManifest(sha256);
     const network = manifest.capsid?.network ?? "all";
     const ofImage = manifest.image === undefined ? [] : imageWarnings(network);
-    const settings = manifest.capsid ?? (manifest.image && CAPSID_DEFAULTS);
+    const settings = manifest.capsid ?? ((manifest.image ?? manifest.isConfined) && CAPSID_DEFAULTS);
+    const ofConfined = manifest.isConfined ? this.#confinedWarnings(manifest) : [];
     const wish = { settings, isInstalled, predatesSandbox: marks.predatesSandbox };
     const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem(network));
     if (manifest.image !== undefined && chosen.level !== "bubblewrap") {
@@ -132,7 +86,7 @@ export class ReleaseSandboxes {
     const overlaps = showsFiles(manifest) && manifest.swap !== "after" && !this.#canMount(chosen);
     const files = [this.#unboundedFiles(chosen), overlaps ? SHARED_FILES_WARNING : []].flat();
     const ofCron = this.#cronWarnings(sha256);
-    return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage, ofCron].flat() };
+    return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage, ofConfined, ofCron].flat() };
   }
 
   /** Like `choose`, for a release that is being deployed. Also throws like `assertSandboxed`. */
@@ -151,6 +105,21 @@ export class ReleaseSandboxes {
   givesOwnView(code: SandboxedCode): boolean {
     const chosen = showsFiles(packageManifest(code.package)) ? this.choose(code) : undefined;
     return chosen !== undefined && this.#canMount(chosen);
+  }
+
+  /** Throws if a confined release would get a weaker sandbox than its own, and like `assertConfinable`. */
+  #confinedWarnings(manifest: PackageManifest): string[] {
+    assertConfinable(manifest);
+    const network = manifest.capsid?.network ?? "all";
+    const problem = this.#bubblewrap.own.problem(network) ?? this.#bubblewrap.own.problem("cluster");
+    if (problem !== undefined) {
+      const why = `a confined service needs bubblewrap, but ${problem}. cell doctor says what adds it`;
+      throw new CellError("FAILED_PRECONDITION", why);
+    }
+    const lack = network === "all" && manifest.image === undefined ? outboundProblem() : undefined;
+    const { pool: _, ...limits } = capOf(realmOf(manifest)) ?? {};
+    const unkept = this.limiter.check({ limits, isRequired: false }).map((line) => `its application's cap: ${line}`);
+    return [...lack === undefined ? [] : [`it has no outbound network, since ${lack}`], ...unkept];
   }
 
   /** Reads an image's scripts once, and not at each start. */
@@ -212,7 +181,8 @@ export class ReleaseSandboxes {
       this.#makeAssetFolder(id.service, code);
     }
     const image = unpackedImageOf(code.package);
-    const plan = planSandbox(chosen, {
+    const manifest = packageManifest(code.package);
+    const ownPlan = planSandbox(chosen, {
       service: id.service,
       instance,
       program: [...program, ...collectorAuthorityFiles()],
@@ -220,10 +190,18 @@ export class ReleaseSandboxes {
       mounts: this.#mounts(id.service, code.package, chosen),
       logs: isConfined && task === undefined ? makeLogFiles(instance) : [],
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
-      installed: isConfined && image === undefined ? programsOf(code, chosen, task) : undefined,
+      installed: isConfined && image === undefined && !manifest.isConfined ? programsOf(code, chosen, task) : undefined,
       ownFolder: makeOwnFolder(),
     });
-    return image === undefined ? plan : withContainer(plan, code.package);
+    const plan = image === undefined ? ownPlan : withContainer(ownPlan, code.package);
+    // The author of an installed package could name any application.
+    if (!manifest.isConfined || chosen.isInstalled) {
+      reviewConfinement(id.service);
+      return plan;
+    }
+    const realm = realmOf(manifest);
+    recordConfinement(id.service, realm);
+    return withConfinement(plan, realm, this.nodeHosts());
   }
 
   /** The launch that runs `worker` under `plan`. */

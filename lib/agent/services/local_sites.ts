@@ -66,6 +66,12 @@ export class LocalSites {
     return before.length + after.length > 0;
   }
 
+  /** Resolves to the claims of all nodes. */
+  async allClaims(): Promise<readonly SiteClaim[]> {
+    await this.cluster().informed();
+    return this.cluster().claims() ?? this.claims();
+  }
+
   owners(): SiteOwners {
     return new SiteOwners(this.cluster().claims() ?? this.claims());
   }

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { answerWithin, CellError, DRAIN_GRACE_MS, orThrow, stopBudget, toCellError } from "../../base/mod.ts";
-import { home } from "../../host/home/mod.ts";
+import { home, recordedConfinement } from "../../host/home/mod.ts";
 import { bridgeArguments, bridgeSocket, type BridgeTarget, removeBridgeSockets } from "./bridge_target.ts";
 
 /** The maximum number of bridges per agent. Each is a separate process. */
@@ -28,7 +28,7 @@ export class BridgeProcesses {
    */
   async socketOf(target: BridgeTarget): Promise<string> {
     if (this.#hasEnded) throw new CellError("UNAVAILABLE", `reaching ${target.service}: the node agent is going down`);
-    const key = bridgeArguments(target).join(" ");
+    const key = [...bridgeArguments(target), recordedConfinement(target.caller)].join(" ");
     return await this.#sockets.getOrInsertComputed(key, () => {
       if (this.#sockets.size >= BRIDGES_MAX) throw tooMany(target);
       return this.#start(target, () => this.#sockets.delete(key));

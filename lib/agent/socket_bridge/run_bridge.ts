@@ -8,11 +8,12 @@ import {
   Notifier,
   SECOND,
 } from "../../base/mod.ts";
-import { assertServiceName, markDescendants, serviceOfProcess } from "../../host/home/mod.ts";
+import { assertServiceName, markDescendants, recordedConfinement, serviceOfProcess } from "../../host/home/mod.ts";
 import { listenUnix } from "../../net/mod.ts";
 import { chooseDirectory, originOf } from "../../service/mod.ts";
 import { Bridge } from "./bridge.ts";
 import { bridgeSocket } from "./bridge_target.ts";
+import { refuse } from "./refuse_client.ts";
 
 /**
  * How long a bridge runs without a client. A repeated script can reuse it, and a single run does not hold memory for
@@ -31,10 +32,22 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   speakFor(caller);
   const bridge = new Bridge({ caller, service, species }, chooseDirectory(service, "auto"));
   const clientLeft = new Notifier();
+  // The certificate says whether the caller is confined. When that changes, the agent starts another bridge.
+  const realm = recordedConfinement(caller);
+  const outdated = new AbortController();
+  const checkConfinement = (): void => {
+    if (outdated.signal.aborted || recordedConfinement(caller) === realm) return;
+    outdated.abort();
+    bridge.drain();
+  };
   const listener = await listenUnix(bridgeSocket(process.pid), {
-    onLink: (link) => void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.notify()),
+    onLink(link) {
+      checkConfinement();
+      if (outdated.signal.aborted) return void refuse(link, "draining", "this bridge has ended: ask the node agent for another");
+      void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.notify());
+    },
   });
-  setInterval(() => bridge.checkForCanary(), CANARY_POLL_MS).unref();
+  setInterval(() => (checkConfinement(), bridge.checkForCanary()), CANARY_POLL_MS).unref();
   console.log("listening");
   const agentEnded = new AbortController();
   // The agent writes to stdin only in an orderly shutdown. Empty input means a crash or an upgrade, so keep serving.
@@ -44,12 +57,15 @@ export async function runBridge([caller = "", service = "", species]: readonly s
     bridge.drain();
     return answerWithin(allLeft(bridge, clientLeft), DRAIN_GRACE_MS);
   });
-  for (let isIdle = false; !isIdle && !agentEnded.signal.aborted;) {
+  const ended = AbortSignal.any([agentEnded.signal, outdated.signal]);
+  for (let isIdle = false; !isIdle && !ended.aborted;) {
     const seen = clientLeft.count;
-    await clientLeft.after(seen, agentEnded.signal, IDLE_MS);
+    await clientLeft.after(seen, ended, IDLE_MS);
     isIdle = clientLeft.count === seen && bridge.clients === 0;
   }
   await listener.close();
+  // A confined client must not keep an outdated bridge for good.
+  if (outdated.signal.aborted) return await answerWithin(allLeft(bridge, clientLeft), DRAIN_GRACE_MS);
   await Promise.race([allLeft(bridge, clientLeft), drained]);
 }
 

@@ -1,18 +1,20 @@
 import { CellError, counted, holdsWithin, KIB, SECOND } from "../../base/mod.ts";
-import { roleOf } from "../../package/mod.ts";
+import { packageManifest, roleOf } from "../../package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { ExecApi, ExecControl, ExecEvent, ExecRequest } from "../../service/agent_api/mod.ts";
 import { type DeployedServices, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredRelease } from "../../state/mod.ts";
 import { KILLED, type Task } from "./task.ts";
 import type { StartedTask, Tasks } from "./task_table.ts";
+import { actingPerson } from "../../service/people/mod.ts";
+import { unconfinedError } from "../../service/mod.ts";
 
 /** The maximum size of a command. It is passed in one environment variable, which Linux limits to 128 KiB. */
 const COMMAND_BYTES_MAX = 100 * KIB;
 /** A command may die a moment before its instance or its lease is seen to have ended. */
 const CAUSE_MS_MAX = 1 * SECOND;
 
-type PlacedRequest = ExecRequest & { readonly isInside: boolean };
+type PlacedRequest = ExecRequest & { readonly isInside: boolean; readonly isLimited?: boolean };
 
 /** Answers `cell exec`. */
 export class ExecService implements ExecApi {
@@ -39,11 +41,12 @@ export class ExecService implements ExecApi {
   /** Reads the call's context now, because a generator's body runs later. */
   #answer(request: PlacedRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void> {
     const { signal, peer, caller } = currentCall()!;
-    return this.#run(request, stdin, signal, peer.kind === "instance" ? `node ${peer.nodeName}` : `pid ${caller.pid}`);
+    const who = peer.kind === "instance" ? `node ${peer.nodeName}` : `pid ${caller.pid}`;
+    return this.#run({ ...request, isLimited: actingPerson() !== undefined }, stdin, signal, who);
   }
 
   async *#run(
-    { service, command, terminal, isInside }: PlacedRequest,
+    { service, command, terminal, isInside, isLimited }: PlacedRequest,
     stdin: AsyncIterable<Uint8Array>,
     gone: AbortSignal,
     caller: string,
@@ -53,8 +56,10 @@ export class ExecService implements ExecApi {
     }
     for (let wait; (wait = this.tasks.startWait(service, this.#releaseOf(service))) !== undefined;) await wait;
     gone.throwIfAborted();
+    const release = this.#releaseOf(service);
+    if (isLimited && !packageManifest(release.package).isConfined) throw unconfinedError(service, "a command");
     const asked = { command, terminal, isInside, isBeforeRelease: false };
-    const started = outsideCalls(() => this.tasks.start(service, this.#releaseOf(service), asked));
+    const started = outsideCalls(() => this.tasks.start(service, release, asked));
     await using task = started.task;
     const id = crypto.randomUUID();
     this.#running.set(id, task);

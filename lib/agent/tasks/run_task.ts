@@ -10,7 +10,7 @@ import {
   PermitFile,
 } from "../../host/home/mod.ts";
 import type { Interceptor } from "../../data/intercept/mod.ts";
-import type { Launch } from "../../host/sandbox/mod.ts";
+import { connectIfConfined, type Launch } from "../../host/sandbox/mod.ts";
 import { bootMs, dieAt, TreeWatcher } from "../../host/sys/mod.ts";
 import {
   dataSettings,
@@ -58,6 +58,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   else markSandboxed(service);
   const controls = followControlFile(order.controlFile);
   const opened = await openRelease(service, order.package);
+  if (opened.manifest.isConfined) connectIfConfined(warn);
   await protectOtherReleases(opened);
   enterPackage(opened, process.env["CELL_INSTANCE"]!, runtime.sdk);
   const watcher = new TreeWatcher();

@@ -1,7 +1,10 @@
 import { MINUTE, type Notifier } from "../../base/mod.ts";
 import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../../net/identity/mod.ts";
 import type { CredentialsRequest, IssuedCredentials } from "../../service/agent_api/mod.ts";
+import type { CertificateSubject } from "../../service/network/mod.ts";
 import type { ProcessAttestor } from "./process_attestor.ts";
+import { recordedConfinement } from "../../host/home/mod.ts";
+import { storedPlansOf } from "../../host/sandbox/mod.ts";
 
 /**
  * The age at which a process certificate is renewed. The remaining half of its lifetime covers agent downtime and clock
@@ -48,9 +51,10 @@ export async function* issueCredentials(
     const { identity, renewed } = issuer;
     const seen = renewed.count;
     const certified = process.identify(service, instance);
+    const confinedTo = confinementOf(certified);
     const nowMs = Date.now();
     const roots = issuer.roots();
-    const { chainPem, notAfterMs } = await identity.issueInstance({ publicKey, ...certified }, nowMs);
+    const { chainPem, notAfterMs } = await identity.issueInstance({ publicKey, ...certified, confinedTo }, nowMs);
     yield {
       cluster: identity.clusterId,
       nodeId: identity.nodeId,
@@ -66,4 +70,11 @@ export async function* issueCredentials(
     const delayMs = Math.max(RENEW_AFTER_MS_MIN, Math.min(RENEW_AFTER_MS, (notAfterMs - nowMs) / 2));
     await renewed.after(seen, signal, delayMs);
   }
+}
+
+/** An instance goes by its own sandbox, so that a failed trial of confined code leaves no mark on the release before it. */
+function confinementOf({ service, instance }: CertificateSubject): string | undefined {
+  const realm = recordedConfinement(service);
+  const own = realm === undefined ? [] : storedPlansOf(service).filter((plan) => plan.instance === instance);
+  return own.length > 0 && own.every(({ confined }) => confined === undefined) ? undefined : realm;
 }

@@ -1,6 +1,6 @@
 import type { CatalogInstance, ClusterStatus, Member, NetworkCondition } from "../../service/agent_api/mod.ts";
 import { compareText, notStartedError } from "../../base/mod.ts";
-import type { NodeSettings } from "../../host/home/mod.ts";
+import { type NodeSettings, parseHostPort } from "../../host/home/mod.ts";
 import type { StoredIdentity } from "../../net/identity/mod.ts";
 import {
   type ChangeNotifier,
@@ -66,6 +66,11 @@ export class ClusterOverview {
 
   members(): Promise<Member[]> {
     return this.#members(this.#localCache.now());
+  }
+
+  /** The addresses, without ports, at which this node knows the other members. */
+  hosts(): string[] {
+    return this.options.network()?.remoteNodes.members().flatMap(({ address }) => parseHostPort(address)?.host ?? []) ?? [];
   }
 
   /** Like `members`, for a caller that polls. This node's count of instances may be as old as the list of `watch`. */

@@ -16,6 +16,7 @@ import {
 } from "../storage/mod.ts";
 import type { BacklogReporter } from "./backlog_reporter.ts";
 import type { HubParts } from "./hub_parts.ts";
+import { permittedJobs } from "./event_audience.ts";
 
 /** The retry delay for due events that the node could not accept. */
 const AGAIN_MS = 1 * SECOND;
@@ -71,7 +72,7 @@ export class DelayedEvents {
     const outcomes = events.map((one): PublishOutcome => {
       try {
         assertDelayable(one);
-        const handlers = this.#jobsOf(one).map(({ handler }) => handler);
+        const handlers = this.#jobsOf(one, publisher).map(({ handler }) => handler);
         const { journal, ...event } = one;
         const { publishedAtMs = Date.now(), isReplay = false } = journal ?? {};
         if (!isReplay) assertClockSet(publishedAtMs);
@@ -222,7 +223,7 @@ export class DelayedEvents {
 
   #release(row: DelayedRow): Promise<void> {
     const { id, dueAtMs, payload, handlers, publisher } = row;
-    const current = [...this.#jobsOf(row), ...this.#formerJobsOf(row)];
+    const current = [...this.#jobsOf(row, publisher), ...this.#formerJobsOf(row)];
     // If all its handlers are gone, the event gets jobs for its original handlers, which end as dead letters.
     const jobs = current.length > 0 ? current : handlers.split(",")
       .filter((handler) => this.hub.syncer.registry.handler(handler) === undefined)
@@ -240,10 +241,11 @@ export class DelayedEvents {
       .filter(({ handler }) => handlers.split(",").includes(handler) && registry.handler(handler) === undefined);
   }
 
-  #jobsOf({ event, payload }: OutgoingDelayedEvent): NewEvent["jobs"] {
+  #jobsOf({ event, payload }: OutgoingDelayedEvent, publisher: string): NewEvent["jobs"] {
     // Always decoded, so that a malformed value is refused when it is published, and cannot fail when it is due.
     const value = ANY_VALUE.decode(payload, 0, payload.length);
-    return jobsFor(this.hub.syncer.registry, event, () => value);
+    const { registry } = this.hub.syncer;
+    return permittedJobs(registry, publisher, jobsFor(registry, event, () => value));
   }
 
   /**

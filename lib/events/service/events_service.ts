@@ -22,6 +22,7 @@ import { type EventCluster, type Questions, requireAnswer } from "../peers/mod.t
 import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
 import { deadLetterOf } from "./stored_events_service.ts";
 import { stageOfPeer } from "../../service/mod.ts";
+import { callingPublisher, permittedJobs } from "./event_audience.ts";
 
 /** The maximum number of members that are queried concurrently. */
 const ASKED_AT_ONCE = 16;
@@ -58,11 +59,12 @@ export class EventsService implements EventsApi {
   async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {
     try {
       assertPublishable(event, id, payload);
+      const { name: publisher } = callingPublisher();
       await this.#inform();
       let value: { readonly decoded: unknown } | undefined;
       const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;
-      const jobs = jobsFor(this.hub.syncer.registry, event, valueOf);
-      const publisher = currentCall()?.caller.service;
+      const { registry } = this.hub.syncer;
+      const jobs = permittedJobs(registry, publisher, jobsFor(registry, event, valueOf));
       if (jobs.length > 0) {
         this.hub.store.assertRoomForDead();
         const publishedAtMs = this.#nextPublishedAtMs();
@@ -82,8 +84,11 @@ export class EventsService implements EventsApi {
   }
 
   async delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
+    const { name, realm } = callingPublisher();
     await this.#inform();
-    return await this.hub.delayed.publish(inCallerStage(events), currentCall()?.caller.service ?? "");
+    // An event replaces the one with its key, which must not be that of another realm.
+    const own = events.map((one) => realm === undefined || one.key === null ? one : { ...one, key: `${realm}:${one.key}` });
+    return await this.hub.delayed.publish(inCallerStage(own), name);
   }
 
   async delayedStatus(): Promise<DelayedStatus[]> {

@@ -15,3 +15,4 @@ export { settleRestoredEvents } from "./restored_events.ts";
 export { StoredEventsService } from "./stored_events_service.ts";
 export { absentNodeFindings } from "./absent_node_findings.ts";
 export { type BundledEvents, takePage } from "./bundled_events.ts";
+export type { Audience } from "./event_audience.ts";

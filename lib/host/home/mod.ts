@@ -116,5 +116,6 @@ export * from "./service_names/sandboxed_name_files.ts";
 export * from "./sandbox_environment.ts";
 export { currentStage, ownStage, STAGE_VARIABLE, stageVariables } from "./own_stage.ts";
 export { appVariables, ownApp, ownScope, PREFIXED_VARIABLE } from "./own_app.ts";
-export { hasPrefixes, hasStages, recordedPrefix, recordedStage, recordPrefix, recordStage } from "./scope_records.ts";
+export * from "./scope_records.ts";
 export { mountPointOf } from "./mount_point.ts";
+export { type AppCap, CPU, MEMORY } from "./node_config/limit_types.ts";

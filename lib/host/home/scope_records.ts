@@ -1,5 +1,5 @@
 /**
- * The agent notes the stages and the prefixes of this node's services in `run/`, where every worker can read them, even
+ * The agent notes the stages, prefixes and confinements of this node's services in `run/`, where every worker can read them, even
  * from a sandbox.
  */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
@@ -9,7 +9,7 @@ import { jsonIfReadable, replaceFile } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
 import { isServiceName } from "./service_names/name_validation.ts";
 
-type Kind = "stages" | "prefixes";
+type Kind = "stages" | "prefixes" | "confined";
 
 /** Notes the stage of a service before its code runs; undefined removes the record. */
 export function recordStage(service: string, stage: Stage | undefined): void {
@@ -39,6 +39,21 @@ export function recordedPrefix(service: string | undefined): AppNames | undefine
 /** Whether any service of this node has a prefix. */
 export function hasPrefixes(): boolean {
   return existsSync(folderOf("prefixes"));
+}
+
+/** Notes the realm to which a service's processes are confined, before they run; undefined removes the record. */
+export function recordConfinement(service: string, realm: string | undefined): void {
+  replaceRecord("confined", service, recordedConfinement(service), realm);
+}
+
+/** The realm to which a service of this node is confined; undefined if it is not. */
+export function recordedConfinement(service: string): string | undefined {
+  return readRecord("confined", service);
+}
+
+/** Whether any service of this node is confined. */
+export function hasConfined(): boolean {
+  return existsSync(folderOf("confined"));
 }
 
 function replaceRecord<T>(kind: Kind, service: string, before: T | undefined, record: T | undefined): void {

@@ -1,4 +1,4 @@
-import { closeSync, existsSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { MIB, SECOND } from "../../base/mod.ts";
 import { isHungMountPoint, markSandboxCommand } from "../home/mod.ts";
 import { anonymousFile, effectiveUserId, seccompFilter } from "../sys/mod.ts";
@@ -8,11 +8,12 @@ import type { NetworkChoice } from "./capsid_settings.ts";
 import { guardsDevices } from "./device_guard.ts";
 import { withSignalsScoped } from "./landlock_confiner.ts";
 import { DEVICES_ONLY, FIRST_FILE } from "./landlock_launcher.ts";
-import { outboundHelper } from "./outbound_network.ts";
+import { OUTBOUND_VARIABLE, type OutboundHelper, outboundHelper } from "./outbound_network.ts";
 import { systemFiles } from "./system_files.ts";
 import { type Confiner, type Launch, type SandboxView, serviceOfPlan } from "./sandbox_plan.ts";
 import { sshSettingsOfRoot } from "./ssh_settings.ts";
 import { systemProgram } from "./system_programs.ts";
+import { CONNECT, type ConnectOrder } from "./confined_network.ts";
 
 const TRIAL_MS_MAX = 30 * SECOND;
 
@@ -24,7 +25,7 @@ export const SIZE_TRIAL: BubblewrapTrial = { limits: { memoryBytes: 1 * MIB } };
 
 /**
  * Returns a `Confiner` that uses bubblewrap. Views and settings need different features of the kernel and of
- * bubblewrap, so each is probed separately. `launcher` is the command that calls `launchConfined`.
+ * bubblewrap, so each is probed separately. `launcher` is the command that calls `runLauncher`.
  */
 export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[]): Confiner {
   const problems = new Map<NetworkChoice, string | undefined>();
@@ -37,7 +38,7 @@ export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[
       if (plan.reachesOutside) return enclose(plan, worker);
       if (view === "machine") return enclose(plan, { ...worker, command: withSignalsScoped(launcher, worker.command) });
       const isBounded = plan.limits.memoryBytes !== undefined && boundsTemporaryFiles();
-      const launch = enclose(isBounded ? plan : { ...plan, limits: {} }, worker);
+      const launch = enclose(isBounded ? plan : { ...plan, limits: {} }, worker, launcher);
       // The worker of an image marks its sandbox and guards the devices itself, which saves the start of a launcher.
       if (plan.container !== undefined) return launch;
       const guard = guardsDevices(view) ? [...launcher, DEVICES_ONLY, String(launch.files.length)] : [];
@@ -77,8 +78,11 @@ export function tryBubblewrap(
  * Wraps a worker's command in bubblewrap. The options are passed in a file: on the command line every user could read
  * the worker's variables, and in bubblewrap's own environment `LD_PRELOAD` would run code outside the sandbox.
  */
-function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
-  const helper = plan.container?.hasOutbound
+function enclose(plan: BubblewrapSetup, worker: Launch, launcher: readonly string[] = []): Launch {
+  const outbound = plan.container === undefined ? plan.confined?.outbound : undefined;
+  const helper = outbound !== undefined
+    ? confinedHelper(outbound.subnet, { launcher, closed: outbound.closed })
+    : plan.container?.hasOutbound
     ? outboundHelper(plan.container.subnet)
     : { command: [], options: [], files: [] };
   const optionsFd = FIRST_FILE + worker.files.length + helper.files.length;
@@ -95,6 +99,7 @@ function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
     ...isFiltered ? ["--seccomp", String(optionsFd + 1)] : [],
     ...helper.options,
     "--clearenv",
+    ...outbound === undefined ? [] : ["--setenv", OUTBOUND_VARIABLE, "1"],
     ...worker.folder === undefined ? [] : ["--chdir", worker.folder],
     ...Object.entries(worker.env).flatMap(([name, value]) => ["--setenv", name, value]),
   ];
@@ -116,6 +121,13 @@ function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
       ...copies.map(([, content]) => anonymousFile(content)),
     ],
   };
+}
+
+/** Fills the descriptors 3, 8 and 9, since the helper's numbers are fixed and this worker has no file of its own. */
+function confinedHelper(subnet: string, order: ConnectOrder): OutboundHelper {
+  const helper = outboundHelper(subnet, [...order.launcher, CONNECT, JSON.stringify(order)]);
+  const filler = (): number => openSync("/dev/null", "r");
+  return { ...helper, files: [filler(), ...helper.files, filler(), filler()] };
 }
 
 /** Whether a file of the machine is visible in the sandbox under its real path. */

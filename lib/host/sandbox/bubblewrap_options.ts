@@ -20,7 +20,7 @@ const CLOSED = ["--perms", "0700"];
 /** The parts of a plan that bubblewrap carries out. */
 export type BubblewrapSetup =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
-  & Partial<Pick<SandboxPlan, "mounts" | "links" | "copies" | "container" | "sharesIpc" | "lent">>;
+  & Partial<Pick<SandboxPlan, "mounts" | "links" | "copies" | "container" | "sharesIpc" | "lent" | "confined">>;
 
 /**
  * The options of bubblewrap for a plan. Only a lent worker has `--die-with-parent`, because the others outlive their

@@ -110,7 +110,7 @@ function guardDevices(): void {
  * Lets a descriptor survive `exec`. The runtime marks inherited descriptors as close-on-exec, and
  * duplicating one onto its own number clears that flag.
  */
-function passFileOn(fd: number): void {
+export function passFileOn(fd: number): void {
   const copy = inheritable(fd);
   redirect(copy.fd, fd);
   copy.close();

@@ -1,4 +1,5 @@
 import { MIB } from "../../base/mod.ts";
+import type { AppCap } from "../home/mod.ts";
 
 /** The most that all instances of one pool may use together. A pool is everything that is lent to one author. */
 export interface LentLimits {
@@ -8,6 +9,11 @@ export interface LentLimits {
   /** A fraction of one core: 0.5 for "50%". */
   readonly cpuShare: number;
   readonly diskBytes: number;
+}
+
+/** The pool of an application that `node.toml` caps. */
+export interface CapLimits extends AppCap {
+  readonly pool: string;
 }
 
 /** The memory that a pool needs for each instance: an idle worker, its scratch space and some room to work. */

@@ -27,6 +27,9 @@
  * **A lent service** is a stranger's code, and gets a stricter sandbox whatever its package says (`lent_sandbox.ts`). All
  * that is lent to one author shares its limits (`lent_limits.ts`).
  *
+ * **Confined code**, which a limited person has deployed, always gets bubblewrap, no path of the machine, and a network
+ * of its own that leads only to the internet (`confined_sandbox.ts`, `confined_network.ts`).
+ *
  * **`cell exec`** enters a running sandbox, or has one of its own that shares only the IPC (`enter_sandbox.ts`).
  *
  * **Invariants.** A service's environment variables reach no process outside its sandbox. The paths of `read` and
@@ -48,7 +51,7 @@ export {
   workerNetwork,
 } from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
-export { FIRST_FILE, launchConfined } from "./landlock_launcher.ts";
+export { FIRST_FILE } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, SIZE_TRIAL, tryBubblewrap } from "./bubblewrap.ts";
 export { canEnterSandboxes, enterSandbox, enterSandboxConfined, hasOwnBinary, shareIpc } from "./enter_sandbox.ts";
@@ -72,6 +75,8 @@ export {
 } from "./choose_sandbox.ts";
 export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
 export { canLauncherMount, mayLauncherMount, withMounts } from "./launcher_mounts.ts";
+export * from "./confined_sandbox.ts";
+export { runLauncher } from "./run_launcher.ts";
 export * from "./lent_limits.ts";
 export * from "./lent_sandbox.ts";
 export { type InstalledPrograms, installedPrograms } from "./installed_programs.ts";
@@ -81,8 +86,9 @@ export * from "./running_sandbox_records.ts";
 export { discardTree, removeTree } from "./remove_tree.ts";
 export {
   CONNECT_OUTBOUND,
+  connectIfConfined,
   connectOutbound,
-  hasOutboundEnded,
+  exitWithOutbound,
   outboundHelper,
   outboundProblem,
 } from "./outbound_network.ts";

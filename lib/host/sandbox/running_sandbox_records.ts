@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
-import { home, ownLock, runDirectory } from "../home/mod.ts";
+import { home, ownLock, recordConfinement, recordedConfinement, runDirectory } from "../home/mod.ts";
 import { jsonIfReadable, type ProcessIdentity, textIfReadable } from "../sys/mod.ts";
 import { discardTree, removeTree } from "./remove_tree.ts";
-import type { SandboxPlan } from "./sandbox_plan.ts";
+import { type SandboxPlan, serviceOfPlan } from "./sandbox_plan.ts";
 
 /**
  * The folder with the sandboxes' private folders and records. It is inside `run/`, because their sockets are
@@ -60,8 +60,20 @@ export function storeSandbox(sandbox: StoredSandbox): void {
  * call it. A large folder, such as the changed root of an image, goes in the background.
  */
 export function removeSandbox(ownFolder: string): void {
+  const plan = jsonIfReadable(ownFolder + EXTENSION, ({ plan }: StoredSandbox) => plan);
+  if (plan?.confined !== undefined) reviewConfinement(serviceOfPlan(plan), ownFolder);
   for (const path of filesOf(ownFolder)) discard(path);
   removeIfEmpty();
+}
+
+/**
+ * Keeps a service's record of confinement as long as it has a confined sandbox besides that of `endedFolder`. The kernel
+ * tells only the service of a process, so during a rollout the confined release decides for both.
+ */
+export function reviewConfinement(service: string, endedFolder?: string): void {
+  if (recordedConfinement(service) === undefined) return;
+  const stays = storedPlansOf(service).some(({ confined, ownFolder }) => confined && ownFolder !== endedFolder);
+  if (!stays) recordConfinement(service, undefined);
 }
 
 /** Removes all files of a sandbox. */

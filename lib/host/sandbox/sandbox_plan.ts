@@ -1,6 +1,6 @@
 import type { FolderMount } from "../sys/mod.ts";
 import type { NetworkChoice, ResourceLimits } from "./capsid_settings.ts";
-import type { LentLimits } from "./lent_limits.ts";
+import type { CapLimits, LentLimits } from "./lent_limits.ts";
 
 /** The mechanism that confines an instance. */
 export type SandboxLevel = "bubblewrap" | "landlock" | "none";
@@ -61,6 +61,14 @@ export interface SandboxPlan {
   readonly isRequired: boolean;
   /** Whether the release was installed from a third party. */
   readonly isInstalled?: boolean;
+  /** Set for a limited person's code (`confined_sandbox.ts`). */
+  readonly confined?: {
+    readonly realm: string;
+    /** The limits that it shares with the other confined services of its application. */
+    readonly cap?: CapLimits;
+    /** Set if it has a way out. `closed` are the IPv4 networks that it does not reach, such as "10.0.0.0/8". */
+    readonly outbound?: { readonly subnet: string; readonly closed: readonly string[] };
+  };
   /** Set for a stranger's code (`lent_sandbox.ts`). It sees `runFolder` as `run/`, and `workFolder` is scratch space. */
   readonly lent?: LentLimits & { readonly runFolder: string; readonly workFolder: string };
 }
@@ -70,9 +78,11 @@ export function serviceOfPlan({ instance }: Pick<SandboxPlan, "instance">): stri
   return instance.split("@")[0]!;
 }
 
-/** The network of the worker itself. That of an image reaches other nodes only through its agent. */
-export function workerNetwork({ network, container }: Pick<SandboxPlan, "network" | "container">): NetworkChoice {
-  return network === "all" && container !== undefined ? "cluster" : network;
+/** The network of the worker itself. That of an image or of confined code reaches other nodes only through its agent. */
+export function workerNetwork(
+  { network, container, confined }: Pick<SandboxPlan, "network" | "container" | "confined">,
+): NetworkChoice {
+  return network === "all" && (container ?? confined) !== undefined ? "cluster" : network;
 }
 
 /** A program to start. */

@@ -29,6 +29,11 @@ ${CONNECT_OUTBOUND}
 if [ -e $ipv6 ] && ip address add ${IPV6.container}/64 dev eth0 nodad; then
   for network in ${IPV6_NETWORKS.join(" ")}; do ip route add $network via ${IPV6.gateway}; done
 fi`;
+/** The same for a limited person's build, which gets no IPv6: see `closeNetworks`. */
+const connectWithout = (closed: readonly string[]): string => `ipv6=/proc/sys/net/ipv6/conf/default/disable_ipv6
+[ ! -e $ipv6 ] || echo 1 >$ipv6
+for network in 127.0.0.0/8 ${closed.join(" ")}; do ip route add unreachable $network; done
+${CONNECT_OUTBOUND}`;
 /** Runs a command as the root of a build. That user cannot enter the home, so it finds the folder at /tmp. */
 const LEAVE_ROOT = `mount --bind "$0" /tmp &&
   exec setpriv --reuid=${FIRST_ID_UNDER_ROOT} --regid=${FIRST_ID_UNDER_ROOT} --clear-groups "$@"`;
@@ -38,6 +43,8 @@ export interface SandboxOptions {
   /** Starts the sandbox under its limits; see `Limiter.start`. @default without limits */
   start?<Child extends { readonly pid: number }>(spawn: (options: { cgroup?: string }) => Child): Child;
   readonly signal?: AbortSignal;
+  /** The result of `closedNetworks`, for a confined build. */
+  readonly closed?: readonly string[] | undefined;
   /** Gets the output. The script waits while this does. */
   onLine(line: string): void | Promise<void>;
 }
@@ -99,7 +106,7 @@ async function feed(stdin: Bun.FileSink, input: Script["input"]): Promise<void> 
 function spawnSandbox(
   folder: string,
   { text, args = [], files = {}, hasNetwork = false }: Script,
-  { start = (spawn) => spawn({}), signal }: SandboxOptions,
+  { start = (spawn) => spawn({}), signal, closed }: SandboxOptions,
 ): Bun.Subprocess<"pipe", "pipe", "pipe"> {
   using cleanup = new DisposableStack();
   const isRoot = effectiveUserId() === 0;
@@ -114,6 +121,7 @@ function spawnSandbox(
   ];
   for (const fd of descriptors) if (typeof fd === "number") cleanup.adopt(fd, closeSync);
   const shown = [...systemFiles().filter((path) => path !== "/etc/resolv.conf"), "/etc/containers"];
+  const connect = closed === undefined ? CONNECT : connectWithout(closed);
   const command = [
     // When the processors or the memory are short, the services come first. 39 leads from any priority to the last.
     ["nice", "-n", "39", "choom", "-n", "1000", "--", ...helper?.command ?? []],
@@ -128,7 +136,7 @@ function spawnSandbox(
     ["/run", "/tmp", "/var/tmp", "/sys/fs/cgroup"].flatMap((path) => ["--tmpfs", path]),
     data.flatMap(([path], index) => ["--perms", "0644", "--file", String(FIRST_DATA_FD + index), path]),
     ["--bind", isRoot ? "/tmp" : folder, WORK, "--chdir", WORK],
-    ["sh", "-ec", ["exec >&2; umask 022", hasNetwork ? CONNECT : "", text].join("\n"), "build", ...args],
+    ["sh", "-ec", ["exec >&2; umask 022", hasNetwork ? connect : "", text].join("\n"), "build", ...args],
   ].flat();
   const stdio = ["pipe", "pipe", "pipe", ...descriptors] as ["pipe", "pipe", "pipe"];
   return start((group) =>

@@ -123,7 +123,7 @@ export class Container {
     mountProc();
     // Under an agent of root, the image's user owns the machine's devices.
     if (ownsDevices()) remountDevicesReadOnly();
-    setUpNetwork(container.#subnet, order.hasOutbound, log);
+    setUpNetwork(container.#subnet, order, log);
     container.#machineOptions = kernelFileOptions(settings.limits);
     const place = placeFor(order, settings);
     container.#kept = place === undefined ? undefined : { place, changes: changesIn(place) };

@@ -1,18 +1,10 @@
 import { logFailure, MS, orElse, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
-import { connectOutbound, hasOutboundEnded } from "../../host/sandbox/mod.ts";
+import { connectOutbound, exitWithOutbound } from "../../host/sandbox/mod.ts";
 import { isReadableWithin, RawDatagramSocket, textIfReadable } from "../../host/sys/mod.ts";
-import {
-  addIpv6Routes,
-  addLocalAddress,
-  addVisitorRoute,
-  allowLowPorts,
-  allowPings,
-  configureIpv6ByHand,
-  rejectRoute,
-} from "../../host/sys/namespaces/mod.ts";
+import { addIpv6Routes, addLocalAddress, addVisitorRoute, allowLowPorts, allowPings, closeNetworks, configureIpv6ByHand, rejectRoute } from "../../host/sys/namespaces/mod.ts";
+import type { ContainerOrder } from "./container_order.ts";
 
-const OUTBOUND_CHECK_MS = 5 * SECOND;
 /** The IPv6 addresses that slirp4netns expects. They are private, so programs prefer IPv4 where a host has both. */
 export const IPV6 = { container: "fd00::100", gateway: "fd00::2", nameServer: "fd00::3" };
 /** The internet, private networks and NAT64. A default route would let a socket that is bound to eth0 reach the machine's ::1. */
@@ -53,7 +45,7 @@ export function containerAddress(subnet: string): string {
 }
 
 /** Sets up the worker's network namespace. If slirp4netns ends later, this process exits, so that both start anew. */
-export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: string) => void): void {
+export function setUpNetwork(subnet: string, { hasOutbound, closed }: Pick<ContainerOrder, "hasOutbound" | "closed">, log: (line: string) => void): void {
   allowLowPorts();
   allowPings();
   addLocalAddress(containerAddress(subnet));
@@ -61,15 +53,12 @@ export function setUpNetwork(subnet: string, hasOutbound: boolean, log: (line: s
   if (!hasOutbound) return;
   // A socket that is bound to the outbound device would pass these addresses to slirp4netns.
   rejectRoute("127.0.0.0", "255.0.0.0");
-  const hasIpv6 = configureIpv6ByHand();
+  if (closed !== undefined) closeNetworks(closed);
+  const hasIpv6 = closed === undefined && configureIpv6ByHand();
   if (!connectOutbound()) return log("warn: the image has no outbound network, because slirp4netns did not start");
   const addIpv6 = (): void => addIpv6Routes("eth0", IPV6.container, IPV6.gateway, IPV6_NETWORKS);
   if (hasIpv6) logFailure(log, "warn: the image has no IPv6", addIpv6);
-  setInterval(() => {
-    if (!hasOutboundEnded()) return;
-    log("error: the image has lost its outbound network, because slirp4netns has ended");
-    process.exit(1);
-  }, OUTBOUND_CHECK_MS).unref();
+  exitWithOutbound("the image", log);
 }
 
 /**

@@ -21,6 +21,8 @@ export interface ContainerOrder extends UnpackedImage {
   /** The path of bubblewrap. */
   readonly bubblewrap: string;
   readonly hasOutbound: boolean;
+  /** For confined code: the networks that it does not reach. It then has no IPv6 either. */
+  readonly closed?: readonly string[] | undefined;
   /** See `freeSubnet`. @default USUAL_SUBNET */
   readonly subnet?: string | undefined;
   readonly hostPaths?: HostPaths;

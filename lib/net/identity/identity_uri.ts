@@ -2,6 +2,7 @@ import { CellError, COMMAND_SERVICE, isInstanceOf, SERVICE_NAME } from "../../ba
 import { isNodeId, type NodeId } from "./node_id.ts";
 
 const SCHEME = "cell://";
+const CONFINED = "confined";
 
 /** The globally unique identity of an instance. */
 export interface Identity {
@@ -12,6 +13,8 @@ export interface Identity {
   readonly service: string;
   /** The instance id, such as "hello@2", or "hello" for a single instance. For a command, its process id. */
   readonly instance: string;
+  /** For confined code: its realm, APP or APP/STAGE. */
+  readonly confinedTo?: string | undefined;
 }
 
 /** An identity whose certificate chain has been verified. */
@@ -34,9 +37,13 @@ export function parseNodeUri(uri: string): Pick<Identity, "cluster" | "node"> | 
   return isNodeId(cluster) && isNodeId(node) ? { cluster, node } : undefined;
 }
 
-/** The URI of an instance's certificate: `cell://CLUSTER/NODE/SERVICE/INSTANCE`. Throws INVALID_ARGUMENT for bad names. */
-export function formatIdentity({ cluster, node, service, instance }: Identity): string {
-  const uri = `${SCHEME}${cluster}/${node}/${service}/${instance}`;
+/**
+ * The URI of an instance's certificate: `cell://CLUSTER/NODE/SERVICE/INSTANCE`. That of confined code goes on with
+ * `/confined/REALM`, so a peer that would not keep it out refuses it. Throws INVALID_ARGUMENT for bad names.
+ */
+export function formatIdentity({ cluster, node, service, instance, confinedTo }: Identity): string {
+  const realm = confinedTo === undefined ? "" : `/${CONFINED}/${confinedTo}`;
+  const uri = `${SCHEME}${cluster}/${node}/${service}/${instance}${realm}`;
   if (parseIdentity(uri) === undefined) throw unnameable(uri);
   return uri;
 }
@@ -45,12 +52,16 @@ export function formatIdentity({ cluster, node, service, instance }: Identity): 
 export function parseIdentity(uri: string): Identity | undefined {
   const [cluster, node, service, instance, ...rest] = segmentsOf(uri);
   if (cluster === undefined || node === undefined || service === undefined || instance === undefined) return undefined;
-  if (rest.length > 0 || !isNodeId(cluster) || !isNodeId(node) || !SERVICE_NAME.test(service)) return undefined;
-  return isInstanceOf(service, instance) ? { cluster, node, service, instance } : undefined;
+  if (!isNodeId(cluster) || !isNodeId(node) || !SERVICE_NAME.test(service)) return undefined;
+  if (!isInstanceOf(service, instance)) return undefined;
+  const [word, ...realm] = rest;
+  if (word === undefined) return { cluster, node, service, instance };
+  if (word !== CONFINED || ![1, 2].includes(realm.length) || realm.includes("")) return undefined;
+  return { cluster, node, service, instance, confinedTo: realm.join("/") };
 }
 
 function segmentsOf(uri: string): string[] {
-  return uri.startsWith(SCHEME) ? uri.slice(SCHEME.length).split("/", 5) : [];
+  return uri.startsWith(SCHEME) ? uri.slice(SCHEME.length).split("/", 8) : [];
 }
 
 function unnameable(uri: string): CellError {

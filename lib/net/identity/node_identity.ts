@@ -93,7 +93,7 @@ export class NodeIdentity {
       const why = `this node's own certificate expired at ${new Date(this.notAfterMs).toISOString()}`;
       throw new CellError("FAILED_PRECONDITION", `certifying ${instance.instance}: ${why}. ${JOIN_AGAIN_HERE}`);
     }
-    const { publicKey, service } = instance;
+    const { publicKey, service, confinedTo } = instance;
     const notAfterMs = Math.min(nowMs + INSTANCE_LIFETIME_MS, this.notAfterMs);
     const { der } = await issueCertificate({
       name: service,
@@ -101,7 +101,7 @@ export class NodeIdentity {
       notBeforeMs: nowMs - CLOCK_TOLERANCE_MS,
       notAfterMs,
       pathLength: undefined,
-      uri: formatIdentity({ cluster: this.clusterId, node: this.nodeId, service, instance: instance.instance }),
+      uri: formatIdentity({ cluster: this.clusterId, node: this.nodeId, service, instance: instance.instance, confinedTo }),
       nodeCertificate: this.certificate.der,
     }, { name: this.certificate.name, key: this.key });
     const chain = [der, this.certificate.der, ...this.lineage];
@@ -114,6 +114,8 @@ export interface InstanceToCertify {
   readonly publicKey: Uint8Array;
   readonly service: string;
   readonly instance: string;
+  /** See `Identity`. */
+  readonly confinedTo?: string | undefined;
 }
 
 /** Whether the node with this raw public key signed `bytes` by `NodeIdentity.sign`. */

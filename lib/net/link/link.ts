@@ -27,6 +27,8 @@ export interface RemotePeer {
   readonly nodeName: string;
   readonly service: string;
   readonly instance: string;
+  /** For confined code: its realm, APP or APP/STAGE. */
+  readonly confinedTo?: string | undefined;
   /** The peer's network address, such as "192.0.2.7:41641". */
   readonly address: string;
 }

@@ -10,7 +10,7 @@ import {
   SECOND,
   TIMER_MS_MAX,
 } from "../../base/mod.ts";
-import { INSTANCES_MAX } from "../../host/home/mod.ts";
+import { CPU, INSTANCES_MAX, MEMORY } from "../../host/home/mod.ts";
 import { CAPSID_DEFAULTS, NETWORK_CHOICES, SANDBOX_CHOICES } from "../../host/sandbox/mod.ts";
 import {
   between,
@@ -92,22 +92,6 @@ const INJECTED_DELAY = refined(
  * every start.
  */
 const PATHS = listOf(text("a list of at most 100 paths in quotes", () => true), 100);
-const MEMORY = between(
-  32 * MIB,
-  Number.MAX_SAFE_INTEGER,
-  "a size in quotes of at least 32MB, which an idle worker needs",
-  fromText(parseSizeBytes),
-);
-/**
- * The value type of a sandbox's CPU limit. The minimum is 1 %, since the kernel grants no less than 1 ms in each 100
- * ms. A bare 50 is refused: it could mean half a core or fifty.
- */
-const CPU = between(
-  0.01,
-  1024,
-  'a share of one core in quotes, at least "1%"',
-  fromText((share) => share.includes("%") ? parsePercentage(share) : undefined),
-);
 const BACKUP_PLACE = text(
   '"s3://BUCKET/PREFIX" with letters, digits and ._-/ only, or the absolute path of a folder',
   (place) => /^(?:s3:\/\/\w[\w./-]*|\/.+)$/.test(place) && !/\/\.\.?(?:\/|$)/.test(place),

@@ -23,7 +23,7 @@ import type { ServiceConfig } from "./service_config.ts";
 /** The fields of a manifest that hold its protections, or depend on them. */
 export type Protections = Pick<
   PackageManifest,
-  "service" | "settings" | "allow" | "capsid" | "image" | "isPublic" | "generatedSecrets"
+  "service" | "settings" | "allow" | "capsid" | "image" | "isPublic" | "generatedSecrets" | "isConfined"
 >;
 
 /** A manifest for a rollback, and the names of the protections in which it differs from the earlier release. */
@@ -69,6 +69,10 @@ export function withProtections<Manifest extends Protections>(
     if (capsid === undefined) delete manifest.capsid;
     else manifest.capsid = capsid;
     kept.push("sandbox");
+  }
+  if (present.isConfined && !earlier.isConfined) {
+    manifest.isConfined = true;
+    kept.push("confinement");
   }
   return { manifest, kept };
 }

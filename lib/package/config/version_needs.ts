@@ -48,7 +48,7 @@ function hasFieldsOf(version: string, manifest: PackageManifest, env?: { readonl
     const backsUpSecrets = generatedSecrets && settings?.[CELL_KEYS.data.backup.path];
     return Boolean(parts || hasTemplates || backsUpSecrets || app?.prefixed.length || tree?.declared);
   }
-  if (version === "0.5.0") return manifest.hasPortTemplate === true || manifest.keyed !== undefined;
+  if (version === "0.5.0") return Boolean(manifest.hasPortTemplate || manifest.keyed || manifest.isConfined);
   if (version !== "0.4.0") return false;
   const isOpen = allow?.includes(ANYONE) === true || Object.keys(openImports).length > 0;
   const isOnLan = manifest.service === "dht" && env?.["DHT_LAN"] === "true";

@@ -77,6 +77,8 @@ export interface PackageManifest {
   routing?: ServiceRouting;
   /** The service's sandbox settings. If absent, the agent decides. */
   capsid?: CapsidSettings;
+  /** Set by the agent on what a limited person deploys. The code then reaches only its realm (`realmOf`). */
+  isConfined?: true;
   /** The events that the service handles and publishes. Absent if there are none. */
   events?: ServiceEvents;
   /** The service's keyed methods and workflows. Absent if there are none. */
@@ -138,6 +140,7 @@ export function manifestText(manifest: PackageManifest, conditions: readonly str
     ...(swap === undefined ? {} : { swap }),
     ...(manifest.isSingle && { isSingle: true }),
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
+    ...(manifest.isConfined && { isConfined: true }),
     ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
     ...(manifest.hasTemplates && { hasTemplates: true }),
     ...(manifest.hasPortTemplate && { hasPortTemplate: true }),
@@ -231,6 +234,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["isPublic"] === true && { isPublic: true }),
     ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
     ...(fields["capsid"] === undefined ? {} : { capsid: parseCapsidSettings(fields["capsid"]) }),
+    ...(fields["isConfined"] === true && { isConfined: true }),
     ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
     ...(fields["keyed"] !== undefined && { keyed: parseKeyedService(fields["keyed"]) }),
     // Ignore a value of `swap` that only a later version knows, so that the agent chooses how to replace the instances.

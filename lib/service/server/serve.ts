@@ -9,6 +9,7 @@ import { type OtlpTracer, tracerFromEnvironment } from "../../rpc/tracing/mod.ts
 import {
   assertDeliverer,
   authorizer,
+  confinementRefusal,
   hiddenCallerRefusal,
   networkAcceptor,
   originOf,
@@ -60,6 +61,8 @@ export interface RunningService
 export interface ServeOptions {
   /** The services that may call: `[cell.access] allow` in `cell.toml`. @default all */
   allow?: readonly string[] | undefined;
+  /** The realm whose confined code may call. @default none */
+  realm?: string | undefined;
   /** The methods that sandboxed workers of this machine may call. @default all */
   forSandboxes?: ReadonlySet<string> | undefined;
   /** Whether other clusters can find the service. Clusters whose keys are in `allow` can call it. @default false */
@@ -135,7 +138,7 @@ export async function serve(
     schema,
     handlers,
     ...companions && { manage: companions.manage },
-    authorize: (peer) => peerRefusal(claim.name, peer) ?? authorize?.(peer),
+    authorize: (peer) => peerRefusal(claim.name, peer) ?? confinementRefusal(claim.name, options.realm, list, peer) ?? authorize?.(peer),
     restrict: (peer, method, claimed) =>
       strangerRefusal(claim.name, list, claimed) ?? hiddenCallerRefusal(claim.name, peer, claimed) ??
         restrict?.(peer, method),

@@ -1,17 +1,19 @@
 /**
  * A store without rules is fully open to every caller except untrusted code: installed services, and services sandboxed
  * to their own files. Those may use neither the agents' keys and leases nor the admin methods. Once a rule exists, only
- * the rules decide. A service of a stage may use only its stage's keys and leases, whatever the rules say.
+ * the rules decide. A service of a stage may use only its stage's keys and leases, whatever the rules say. Confined
+ * code may use only its own leases, the keys below its application's name, and those of a rule that names it.
  *
  * The called member checks this before it submits a command. So the log's format and meaning are unchanged, and members
  * of earlier versions apply it identically.
  */
-import { CellError, COMMAND_SERVICE, stageKeyPrefix, stageSuffix } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, realmParts, stageKeyPrefix, stageSuffix } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { isUntrustedCaller, stageOfCaller } from "../identity/mod.ts";
 import { type Action, type KeyValueStore, type Selection, selectsPrefix } from "../kv/mod.ts";
 import { callerName, type StoreMember } from "../member/mod.ts";
+import { confinementOf } from "../../service/mod.ts";
 
 /** The agents keep their keys below this prefix. */
 const AGENTS_PREFIX = "cell/";
@@ -33,6 +35,7 @@ export class UntrustedCallerGuard {
    */
   readonly #suffix = stageSuffix(this.#caller);
   readonly #peer = currentCall()?.peer;
+  readonly #realm = confinementOf(this.#peer, "the store");
 
   constructor(private readonly member: Pick<StoreMember, "service" | "storeFor">) {}
 
@@ -53,6 +56,7 @@ export class UntrustedCallerGuard {
         const operations = [...action.success, ...action.failure];
         const selections = [...action.conditions, ...operations].map((one) => "key" in one ? one : one.selection);
         if (selections.some((one) => this.#leavesStage(one))) await this.#assertProduction(OTHER_KEYS);
+        if (selections.some((one) => this.#leavesRealm(one))) this.#assertShared(await this.member.storeFor(), selections);
         if (selections.some(selectsAgentsKeys)) await this.#assert(await this.member.storeFor(), AGENTS_KEYS);
         return await this.assertLeases(operations.flatMap((one) => one.kind === "put" && one.lease || []));
       }
@@ -64,6 +68,7 @@ export class UntrustedCallerGuard {
   /** Checks a read of `store`. */
   async assertKeys(store: KeyValueStore, selection: Selection): Promise<void> {
     if (this.#leavesStage(selection)) await this.#assertProduction(OTHER_KEYS);
+    this.#assertShared(store, [selection]);
     if (this.applies && selectsAgentsKeys(selection)) await this.#assert(store, AGENTS_KEYS);
   }
 
@@ -76,11 +81,13 @@ export class UntrustedCallerGuard {
     const stale = await this.member.storeFor("stale");
     const store = leases.every((id) => stale.lease(id) !== undefined) ? stale : await this.member.storeFor();
     if (leases.some((id) => this.#isOutside(store.lease(id)?.owner))) await this.#assertProduction(OTHER_LEASES);
+    if (leases.some((id) => (store.lease(id)?.owner ?? this.#caller) !== this.#caller)) this.#assertUnconfined(OTHER_LEASES);
     if (leases.some((id) => store.lease(id)?.owner === NUCLEUS)) await this.#assert(store, AGENTS_LEASES);
   }
 
   /** Checks a method that only admins may call. */
   async assertAdmin(store: KeyValueStore): Promise<void> {
+    this.#assertUnconfined(ADMIN);
     await this.#assertProduction(ADMIN);
     await this.#assert(store, ADMIN);
   }
@@ -88,9 +95,28 @@ export class UntrustedCallerGuard {
   /** The leases of `store` that the caller may see. */
   async visibleLeases(store: KeyValueStore): Promise<ReturnType<KeyValueStore["leasesFor"]>> {
     const leases = store.leasesFor(this.#caller);
+    if (this.#realm !== undefined) return leases.filter(({ owner }) => owner === this.#caller);
     if (await this.#stage() !== undefined) return leases.filter(({ owner }) => !this.#isOutside(owner));
     const others = leases.filter(({ owner }) => owner !== NUCLEUS);
     return others.length < leases.length && await this.#isRestricted(store) ? others : leases;
+  }
+
+  #leavesRealm(selection: Selection): boolean {
+    if (this.#realm === undefined) return false;
+    const { app, stage } = realmParts(this.#realm);
+    return !isWithin(selection, `${stage === undefined ? "" : stageKeyPrefix(stage)}${app}/`);
+  }
+
+  #assertShared({ rules }: KeyValueStore, selections: readonly Selection[]): void {
+    const isShared = (selection: Selection): boolean =>
+      rules.some(({ caller, prefix }) => caller === this.#caller && prefix.endsWith("/") && isWithin(selection, prefix));
+    if (selections.every((one) => !this.#leavesRealm(one) || isShared(one))) return;
+    this.#assertUnconfined(`use other keys than those that begin with "${realmParts(this.#realm!).app}/"`);
+  }
+
+  #assertUnconfined(attempted: string): void {
+    if (this.#realm === undefined) return;
+    throw new CellError("PERMISSION_DENIED", `${this.#caller} is confined to ${this.#realm}, so it may not ${attempted}`);
   }
 
   #leavesStage(selection: Selection): boolean {

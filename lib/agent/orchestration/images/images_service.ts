@@ -19,6 +19,8 @@ import type {
 } from "../../../service/agent_api/mod.ts";
 import type { NodeImages } from "../../images/mod.ts";
 import type { KeptImages } from "./kept_images.ts";
+import { closedNetworks } from "../../../host/sandbox/mod.ts";
+import { actingPerson } from "../../../service/people/mod.ts";
 
 /** The time between two reports of a pull's progress. */
 const PROGRESS_MS = 200 * MS;
@@ -27,7 +29,7 @@ type Stream<Item> = AsyncGenerator<Item, void, void>;
 
 /** Answers the agent's methods for images. A pull goes on if its caller leaves. */
 export class ImagesService implements ImagesApi {
-  constructor(private readonly images: NodeImages, private readonly kept: KeptImages, private readonly fleet: Fleet) {}
+  constructor(private readonly images: NodeImages, private readonly kept: KeptImages, private readonly fleet: Fleet, private readonly nodeHosts: () => string[]) {}
 
   async *resolveImage(request: ImageRequest): Stream<ImageSummary> {
     yield await this.images.resolve(request);
@@ -74,11 +76,12 @@ export class ImagesService implements ImagesApi {
 
   buildImage(order: BuildOrder): Stream<BuildNews> {
     const { signal } = currentCall()!;
+    const closed = actingPerson() && closedNetworks(this.nodeHosts());
     return eventsOf<BuildNews>(async (emit) => {
       // A caller that has left takes no more lines, and the build must still get to its end.
       const left = signal.aborted || once(signal, "abort");
       const onLine = async (line: string): Promise<void> => void await Promise.race([emit({ line }), left]);
-      await emit({ built: await (await this.images.builds()).build(order, onLine, signal) });
+      await emit({ built: await (await this.images.builds()).build(order, onLine, signal, closed) });
     });
   }
 

@@ -38,6 +38,8 @@ import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import type { ServiceFiles } from "./service_files.ts";
 import { assertRulesFit } from "../../autoscaler/mod.ts";
 import type { StoredRelease } from "../../../state/mod.ts";
+import { actingPerson } from "../../../service/people/mod.ts";
+import { assertOwnHosts, confinedPackage } from "./confine_release.ts";
 
 /** Validates a deploy to the cluster with the same checks as a deploy to this node. */
 export class DeployChecks implements DeployPort {
@@ -55,6 +57,21 @@ export class DeployChecks implements DeployPort {
         return file === null ? [] : [file.toWellFormed()];
       },
     });
+  }
+
+  async confine(request: KeepRequest): Promise<KeepRequest> {
+    const { service, package: sha256 } = request;
+    const person = actingPerson();
+    const current = await this.fleet.isKept(service) ? this.fleet.current(service) : undefined;
+    // An admin's release inherits the variables and files that a person has left, so it inherits the mark too.
+    if (person === undefined && !(current && await this.isConfined(service, current.package))) return request;
+    if (person !== undefined) assertOwnHosts(person, sha256, await this.local.sites.allClaims());
+    return { ...request, package: await confinedPackage(sha256) };
+  }
+
+  async isConfined(service: string, sha256: string): Promise<boolean> {
+    // A deploy has to be able to replace a package that no node has any more.
+    return (await this.#manifestOf(service, sha256).catch(() => undefined))?.isConfined === true;
   }
 
   async inspect(request: KeepRequest): Promise<string> {

@@ -46,7 +46,8 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       : this.node.preview({ ...request, ...canary !== undefined && { canary } }));
   }
 
-  async previewKeep(request: KeepRequest): Promise<DeployPreview> {
+  async previewKeep(given: KeepRequest): Promise<DeployPreview> {
+    const request = await this.parts.editor.confined(given);
     const { service } = request;
     const { size, sizing, tried, variables } = await this.parts.editor.check(request);
     const current = await this.#keptRelease(service);

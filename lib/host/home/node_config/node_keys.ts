@@ -37,6 +37,7 @@ import {
   publicAddress,
 } from "./node_value_types.ts";
 import { WEIGHT, WEIGHT_DEFAULT } from "./node_weight.ts";
+import { CAPS } from "./limit_types.ts";
 
 /** The port on which an agent listens by default, if it is free: UDP for QUIC, and TCP for TLS. */
 export const NODE_PORT = 9043;
@@ -104,6 +105,10 @@ export const NODE_KEYS = {
       unset: "min(cores, GiB), not rounded",
       doc:
         "The node's relative share of the replicas that the cluster places. It is a weight, not a limit. With 0 the node gets no replica.",
+    }),
+    caps: key("node.caps", CAPS, {
+      default: {},
+      doc: "The most memory and CPU that the confined services of each application may use together on this node.",
     }),
   },
   network: {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, MIB, SECOND, sum } from "../../../base/mod.ts";
-import { type LentLimits, lentShares } from "../lent_limits.ts";
+import { type CapLimits, type LentLimits, lentShares } from "../lent_limits.ts";
 import type { Controller } from "./cgroup_delegation.ts";
 import { limitFiles, workerThreadsMax } from "./instance_cgroup.ts";
 import type { InstanceProcessTree } from "./instance_process_tree.ts";
@@ -28,6 +28,8 @@ interface Member {
  * Holds the instances of one pool to their common limits. With `controllers`, they share one control group. The agent
  * watches the other limits: it kills the largest instance for memory, and pauses all of them until they have made up
  * for their CPU time. No instance can stay paused for good, because lent sandboxes end with their agent.
+ *
+ * The pool of a capped application outlives its agent, so it is never paused. It limits only memory and CPU.
  */
 export class LentPool {
   readonly #members = new Map<string, Member>();
@@ -35,7 +37,12 @@ export class LentPool {
   #polledAtMs: number | undefined;
   #isPaused = false;
 
-  constructor(public limits: LentLimits, private readonly controllers: readonly Controller[]) {}
+  constructor(public limits: LentLimits | CapLimits, private readonly controllers: readonly Controller[]) {}
+
+  /** Undefined for the pool of a capped application. */
+  get #shares(): ReturnType<typeof lentShares> | undefined {
+    return "diskBytes" in this.limits ? lentShares(this.limits) : undefined;
+  }
 
   get size(): number {
     return this.#members.size;
@@ -43,7 +50,7 @@ export class LentPool {
 
   /** Throws RESOURCE_EXHAUSTED if the pool has no memory for another instance. */
   assertRoom(): void {
-    const { instances } = lentShares(this.limits);
+    const { instances = Infinity } = this.#shares ?? {};
     if (this.size < instances) return;
     throw new CellError("RESOURCE_EXHAUSTED", `the lent memory has room for ${instances} instances, which all run`);
   }
@@ -54,7 +61,7 @@ export class LentPool {
     const folder = join(parent, `${this.limits.pool}@0.000000`);
     mkdirSync(folder, { recursive: true });
     const { "memory.high": _, "memory.oom.group": __, ...files } = limitFiles(this.limits, this.controllers);
-    if (this.controllers.includes("pids")) files["pids.max"] = String(lentShares(this.limits).instances * threadsMax());
+    if (this.#shares && this.controllers.includes("pids")) files["pids.max"] = String(this.#shares.instances * threadsMax());
     for (const [file, text] of Object.entries(files)) {
       if (file !== "memory.swap.max" || existsSync(join(folder, file))) writeFileSync(join(folder, file), text);
     }
@@ -75,31 +82,32 @@ export class LentPool {
   /** Enforces the limits that the kernel does not. The members' processes must be up to date. */
   poll(nowMs: number): void {
     const living = [...this.#members.values()].filter(({ reason }) => reason === undefined);
+    if (!this.controllers.includes("memory")) this.#watchMemory(living);
+    if (!("diskBytes" in this.limits)) return;
     for (const member of living.filter(({ processes }) => processes.threads() > threadsMax())) {
       kill(member, `killed for having more than ${threadsMax()} threads`);
     }
-    if (!this.controllers.includes("memory")) this.#watchMemory(living);
-    if (!this.controllers.includes("cpu")) this.#watchCpu(living, nowMs);
+    if (!this.controllers.includes("cpu")) this.#watchCpu(living, this.limits.cpuShare, nowMs);
   }
 
   #watchMemory(living: readonly Member[]): void {
-    const { memoryBytes } = this.limits;
+    const { memoryBytes = Infinity } = this.limits;
     // The figures of a process leave out its files in memory, so its scratch space counts as full.
-    const { scratchBytes } = lentShares(this.limits);
+    const { scratchBytes = 0 } = this.#shares ?? {};
+    const granted = this.#shares ? "are lent" : "are the cap of its application";
     const sized = living.map((member) => ({ member, bytes: sum(member.processes.roughBytes()) + scratchBytes }));
     let totalBytes = sum(sized.map(({ bytes }) => bytes));
     for (const { member, bytes } of sized.sort((one, other) => other.bytes - one.bytes)) {
       if (totalBytes <= memoryBytes) return;
       kill(
         member,
-        `killed for using ${Math.ceil(bytes / MIB)} MiB, when ${Math.round(memoryBytes / MIB)} MiB are lent`,
+        `killed for using ${Math.ceil(bytes / MIB)} MiB, when ${Math.round(memoryBytes / MIB)} MiB ${granted}`,
       );
       totalBytes -= bytes;
     }
   }
 
-  #watchCpu(living: readonly Member[], nowMs: number): void {
-    const { cpuShare } = this.limits;
+  #watchCpu(living: readonly Member[], cpuShare: number, nowMs: number): void {
     const earnedMs = (nowMs - (this.#polledAtMs ?? nowMs)) * cpuShare;
     this.#polledAtMs = nowMs;
     let spentMs = 0;

@@ -27,7 +27,7 @@ export class LimitedWorker {
 
   /** `tree` is given if the agent itself enforces one of the limits. */
   constructor(
-    private readonly plan: Pick<SandboxPlan, "level" | "limits" | "container" | "lent">,
+    private readonly plan: Pick<SandboxPlan, "level" | "limits" | "container" | "lent" | "confined">,
     private readonly enforcers: Enforcers,
     readonly group: InstanceCgroup | undefined,
     readonly tree: InstanceProcessTree | undefined,
@@ -64,9 +64,9 @@ export class LimitedWorker {
 
   #excessOfProcesses(): string | undefined {
     const limit = this.#keptByAgent("processes");
-    const { level, container, lent } = this.plan;
+    const { level, container, lent, confined } = this.plan;
     // An image adds a second bubblewrap, and slirp4netns.
-    const ofImage = container === undefined ? 0 : BUBBLEWRAP_PROCESSES + Number(container.hasOutbound);
+    const ofImage = container === undefined ? Number(confined?.outbound !== undefined) : BUBBLEWRAP_PROCESSES + Number(container.hasOutbound);
     // A worker that writes its own log has a shell for that.
     const ofLog = lent === undefined ? 1 : 0;
     const count = (this.tree?.size ?? 0) - (level === "bubblewrap" ? BUBBLEWRAP_PROCESSES : 0) - ofImage - ofLog;

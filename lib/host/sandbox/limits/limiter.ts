@@ -1,7 +1,7 @@
 import { CellError, logFailure, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import { allPids } from "../../sys/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
-import type { LentLimits } from "../lent_limits.ts";
+import type { CapLimits, LentLimits } from "../lent_limits.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
 import { type Controller, CONTROLLERS, type Delegation, delegationOf } from "./cgroup_delegation.ts";
 import { divideGroup, InstanceCgroup, removeEmptyGroups } from "./instance_cgroup.ts";
@@ -23,7 +23,7 @@ const POLL_MS = 100 * MS;
 const SLOW_POLL_MS = 1 * SECOND;
 
 /** The parts of a plan that limits depend on. */
-export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired" | "lent">;
+export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired" | "lent" | "confined">;
 
 /** The options of a `Limiter`. */
 export interface LimiterOptions {
@@ -77,12 +77,13 @@ export class Limiter {
     plan: LimitsPlan,
     spawn: (options: { cgroup?: string }) => Child,
   ): Child {
-    if (plan.lent !== undefined) {
+    const shared = plan.lent ?? plan.confined?.cap;
+    if (shared !== undefined) {
       const parent = this.#dividedGroup();
-      const pool = this.#poolOf(plan.lent);
+      const pool = this.#poolOf(shared);
       pool.assertRoom();
       const child = spawn(parent === undefined ? {} : { cgroup: pool.group(parent) });
-      this.#watchLent(plan.instance, child.pid, pool);
+      this.#watchPooled(plan, child.pid, pool);
       return child;
     }
     if (!hasAny(plan.limits)) return spawn({});
@@ -97,9 +98,10 @@ export class Limiter {
 
   /** Takes over the limits of a worker that a former agent has started as `pid`. */
   adopt(plan: LimitsPlan, pid: number): void {
-    if (plan.lent !== undefined) {
+    const shared = plan.lent ?? plan.confined?.cap;
+    if (shared !== undefined) {
       // The former agent may have paused it.
-      return this.#watchLent(plan.instance, pid, this.#poolOf(plan.lent)).signal("SIGCONT");
+      return this.#watchPooled(plan, pid, this.#poolOf(shared)).signal("SIGCONT");
     }
     if (!hasAny(plan.limits)) return;
     const parent = this.#dividedGroup();
@@ -120,18 +122,21 @@ export class Limiter {
     this.#workers.delete(instance);
     this.#lent.delete(instance);
     setTimeout(() => this.#removeEmptyGroups(), SLOW_POLL_MS).unref();
-    if (worker === undefined) return lent!.pool.end(instance);
-    return this.#attempt(`ending the processes of ${instance}`, () => worker.end(wasKilled));
+    const ofPool = lent?.pool.end(instance);
+    return this.#attempt(`ending the processes of ${instance}`, () => worker?.end(wasKilled)) ?? ofPool;
   }
 
-  #poolOf(limits: LentLimits): LentPool {
+  #poolOf(limits: LentLimits | CapLimits): LentPool {
     const controllers = this.#dividedGroup() === undefined ? [] : this.#delegated().controllers;
     const pool = this.#pools.getOrInsertComputed(limits.pool, () => new LentPool(limits, controllers));
     pool.limits = limits;
     return pool;
   }
 
-  #watchLent(instance: string, pid: number, pool: LentPool): InstanceProcessTree {
+  #watchPooled(plan: LimitsPlan, pid: number, pool: LentPool): InstanceProcessTree {
+    const { instance } = plan;
+    // The control group is the pool's, so the agent watches the instance's own limits.
+    if (plan.lent === undefined && hasAny(plan.limits)) this.#watch(plan, pid, undefined);
     const tree = new InstanceProcessTree(pid);
     tree.update(new Set(allPids()));
     pool.add(instance, tree);

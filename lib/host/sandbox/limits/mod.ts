@@ -16,6 +16,7 @@
  * gigabytes that it never touches; `RLIMIT_NPROC`, which counts all threads of a user and exempts root.
  *
  * **Lent instances** share the limits of their pool, and the agent does pause them for CPU (`lent_pool.ts`).
+ * The confined instances of a capped application share a pool too.
  *
  * **Invariants.** The agent moves no process, creates no group and polls nothing before the first instance with a limit
  * starts. A limited instance leaves no process behind. If an instance is killed for a limit, its exit reason names that

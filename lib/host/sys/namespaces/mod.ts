@@ -7,6 +7,7 @@ export {
   addLocalAddress,
   allowLowPorts,
   allowPings,
+  closeNetworks,
   configureIpv6ByHand,
   rejectRoute,
 } from "./network_setup.ts";

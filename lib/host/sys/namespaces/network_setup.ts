@@ -42,6 +42,19 @@ export function rejectRoute(network: string, mask: string): void {
 }
 
 /**
+ * Rejects the routes to IPv4 networks such as "10.0.0.0/8", and gives later devices no IPv6. A socket that is bound to a
+ * device would pass a rejecting route of IPv6.
+ */
+export function closeNetworks(networks: readonly string[]): void {
+  if (existsSync(IPV6_DEFAULTS)) writeFileSync(`${IPV6_DEFAULTS}/disable_ipv6`, "1");
+  for (const network of networks) {
+    const [address = "", bits] = network.split("/");
+    const mask = -1 << 32 - Number(bits);
+    rejectRoute(address, [24, 16, 8, 0].map((shift) => mask >>> shift & 255).join("."));
+  }
+}
+
+/**
  * Makes later devices ignore router advertisements, and use a new IPv6 address at once. Returns false if the kernel has
  * no IPv6.
  */
