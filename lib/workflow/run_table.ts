@@ -32,11 +32,11 @@ export interface RunRow {
 
 /** A row of `steps`. */
 export interface StepRow extends Omit<StepView, "error"> {
-  /** 1 if the source of the release that began it showed its name. A library's step is not declared. */
-  isDeclared: 0 | 1;
+  /** Its name in the source of the release that began it, as in `WorkflowShape.steps`. Null for a library's step. */
+  pattern: string | null;
   /** How often its process has ended during an attempt. */
   crashes: number;
-  /** The positions of its beginning and its end among those of all steps of the run. */
+  /** The positions of its beginning and its end among those of all steps of the run. See also `markUnhandled`. */
   begun: number;
   ended: number | null;
   /** The result, or the error of the latest attempt. */
@@ -46,6 +46,7 @@ export interface StepRow extends Omit<StepView, "error"> {
 /** A row of `signals`: one that no run has taken yet. */
 export interface SignalRow {
   readonly id: number;
+  readonly sentAtMs: number;
   readonly value: string;
 }
 
@@ -103,9 +104,14 @@ export class RunTable {
   }
 
   putStep(run: number, step: StepRow): void {
-    const { name, state, isDeclared, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome } = step;
-    const values = [name, state, isDeclared, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome];
+    const { name, state, pattern, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome } = step;
+    const values = [name, state, pattern, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome];
     this.journal.write("INSERT OR REPLACE INTO steps VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", run, ...values);
+  }
+
+  /** Marks a failed step as one that a retry of its run repeats. */
+  markUnhandled(run: number, name: string): void {
+    this.journal.write("UPDATE steps SET ended = NULL WHERE run = ? AND name = ?", run, name);
   }
 
   /** Throws RESOURCE_EXHAUSTED if the key has `KEPT_SIGNALS_MAX` of that name. */
@@ -118,12 +124,13 @@ export class RunTable {
     this.journal.write("INSERT INTO signals VALUES (NULL, ?, ?, ?, ?)", key, name, nowMs, value);
   }
 
-  /** Removes the oldest signal of a name and key, and returns its value. */
-  takeSignal(key: string, name: string): string | undefined {
-    const sql = "SELECT id, value FROM signals WHERE key = ? AND name = ? ORDER BY id LIMIT 1";
-    const signal = this.journal.get<SignalRow>(sql, key, name);
-    if (signal !== undefined) this.journal.write("DELETE FROM signals WHERE id = ?", signal.id);
-    return signal?.value;
+  /** The oldest signal of a name and key. */
+  firstSignal(key: string, name: string): SignalRow | undefined {
+    return this.journal.get("SELECT * FROM signals WHERE key = ? AND name = ? ORDER BY id LIMIT 1", key, name);
+  }
+
+  deleteSignal(id: number): void {
+    this.journal.write("DELETE FROM signals WHERE id = ?", id);
   }
 
   /** Deletes some of the expired runs and signals. Returns whether there were any. It writes nothing otherwise. */
@@ -142,7 +149,7 @@ export class RunTable {
     for (const { key } of runs) this.journal.write(`DELETE FROM signals WHERE key = ? AND ${isUnwanted}`, key);
     const sql = `SELECT id FROM signals WHERE sentAtMs < ? AND ${isUnwanted} LIMIT ?`;
     const signals = this.journal.all<SignalRow>(sql, ...limits);
-    for (const { id } of signals) this.journal.write("DELETE FROM signals WHERE id = ?", id);
+    for (const { id } of signals) this.deleteSignal(id);
     return runs.length + signals.length > 0;
   }
 }
