@@ -46,7 +46,9 @@ function addCommand(): AnyCommand {
   })
     .argument("<name>", "as the history will show it")
     .requiredOption("--key <file>", "the public ssh key")
-    .addOption(new Option("--can <level>", "the level").choices(["view", "deploy", "admin"] as const).makeOptionMandatory())
+    .addOption(
+      new Option("--can <level>", "the level").choices(["view", "deploy", "admin"] as const).makeOptionMandatory(),
+    )
     .option("--app <name>", "an application or a service; may be repeated", collect)
     .option("--stage <pattern>", "only these stages, such as 'pr-*'; may be repeated", collect)
     .option("--until <duration>", "ends after this time, such as 30d", durationWithin(SECOND, UNTIL_MS_MAX))
@@ -62,7 +64,8 @@ function addCommand(): AnyCommand {
 
 function removeCommand(): AnyCommand {
   return createSubcommand("rm", "take a person's rights away", {
-    description: "End a person's access and sessions on all nodes, and list the secrets that he or she could have read.",
+    description:
+      "End a person's access and sessions on all nodes, and list the secrets that he or she could have read.",
     examples: [["cell access rm ann", "prints SERVICE SECRET lines"]],
   }).argument("<name>", "as cell access shows it").option("--json", "print { name, secrets: [{ service, name }] }")
     .action(async (name, _, remove) => {
@@ -94,5 +97,12 @@ async function readableSecrets(
 
 function rowOf({ name, level, apps, stages, until, lastSeen }: ListedGrant): string[] {
   const end = until === null ? "-" : `${localTime(until)}${until.getTime() <= Date.now() ? " (expired)" : ""}`;
-  return [name, level, apps.join(", ") || "all", stages.join(", ") || "all", end, lastSeen ? localTime(lastSeen) : "never"];
+  return [
+    name,
+    level,
+    apps.join(", ") || "all",
+    stages.join(", ") || "all",
+    end,
+    lastSeen ? localTime(lastSeen) : "never",
+  ];
 }

@@ -193,7 +193,11 @@ async function nothingLogged(service: string): Promise<void> {
 }
 
 /** Prints log lines that are not on this machine: those of another node, or of the server of `--remote`. */
-async function printRemote(node: string | undefined, query: LogSelection, format: (line: LogLine) => string): Promise<void> {
+async function printRemote(
+  node: string | undefined,
+  query: LogSelection,
+  format: (line: LogLine) => string,
+): Promise<void> {
   await using agent = await connectToAgent({ node });
   const lines = agentLines(agent, query, outputAbortSignal());
   const output = new StreamOutput();

@@ -126,5 +126,8 @@ export class SshServer implements Disposable {
 /** sshd runs only a program that root owns, so `env` stands for the installed binary. */
 function keysCommand(cell: readonly string[], variables: readonly [string, string][]): string[] {
   const words = [...variables.map((pair) => pair.join("=")), ...cell].map((word) => `"${word}"`).join(" ");
-  return [`AuthorizedKeysCommand /usr/bin/env ${words} ssh-keys %t %k`, `AuthorizedKeysCommandUser ${userInfo().username}`];
+  return [
+    `AuthorizedKeysCommand /usr/bin/env ${words} ssh-keys %t %k`,
+    `AuthorizedKeysCommandUser ${userInfo().username}`,
+  ];
 }

@@ -49,7 +49,11 @@ export class RawSession implements Disposable {
 }
 
 /** Calls the methods. Returns the answer, first item or error of each one that was not refused, as text. */
-export async function walk(agent: RpcClient, methods: readonly string[], subject: Subject): Promise<Map<string, string>> {
+export async function walk(
+  agent: RpcClient,
+  methods: readonly string[],
+  subject: Subject,
+): Promise<Map<string, string>> {
   const passed = new Map<string, string>();
   for (const method of methods) {
     const { params, resultStream } = AGENT_SCHEMA.methods[method]!;
@@ -85,7 +89,11 @@ function sample(type: Type, name: string, subject: Subject): unknown {
     case "array":
       return name === "delayed" ? [] : [sample(type.items, name, subject)];
     case "string":
-      return name === "app" ? subject.app : ["package", "sha256", "base"].includes(name) ? subject.package : subject.service;
+      return name === "app"
+        ? subject.app
+        : ["package", "sha256", "base"].includes(name)
+        ? subject.package
+        : subject.service;
     case "literal":
       return type.value;
     case "boolean":

@@ -5,6 +5,7 @@
 export const NEVER_REPEATED: readonly string[] = [
   // Simulations, storage and hostile peers
   "lib",
+  "test/confinement",
   "test/shm/concurrent_writes",
   // Lost data
   "test/agent/backup",

@@ -55,7 +55,12 @@ export class NodeBuilds {
    * Throws FAILED_PRECONDITION if the build fails, and RESOURCE_EXHAUSTED if it exceeds a limit. The build does not reach
    * the `closed` networks.
    */
-  async build(order: BuildOrder, onLine: (line: string) => Promise<void>, cancelled: AbortSignal, closed?: readonly string[]): Promise<BuiltImage> {
+  async build(
+    order: BuildOrder,
+    onLine: (line: string) => Promise<void>,
+    cancelled: AbortSignal,
+    closed?: readonly string[],
+  ): Promise<BuiltImage> {
     const { service } = order;
     assertServiceName(service);
     const { problem } = this.describe();

@@ -1,12 +1,70 @@
 import { mkdirSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
 import { CellError, logFailure, realmOf, SECOND, toCellError } from "../../base/mod.ts";
-import { assertSandboxed, bubblewrapConfiner, canEnterSandboxes, canLauncherMount, capOf, CAPSID_DEFAULTS, chooseLentSandbox, chooseSandbox, type ChosenSandbox, type Confiner, deviceGap, enterSandbox, enterSandboxConfined, hasOwnBinary, type InstalledPrograms, installedPrograms, landlockConfiner, landlockGaps, type Launch, lentSandboxProblem, Limiter, localPathProblem, makeOwnFolder, mayLauncherMount, outboundProblem, planLentSandbox, planSandbox, renewResolverCopies, replacedFiles, reviewConfinement, type SandboxPlan, type SandboxView, shareIpc, viewOf, withConfinement, withMounts, workerNetwork } from "../../host/sandbox/mod.ts";
-import { assetFolder, dataDirectory, formatInstanceId, home, localSecret, NETWORK_VARIABLE, OWN_FOLDER_VARIABLE, recordConfinement, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
+import {
+  assertSandboxed,
+  bubblewrapConfiner,
+  canEnterSandboxes,
+  canLauncherMount,
+  capOf,
+  CAPSID_DEFAULTS,
+  chooseLentSandbox,
+  chooseSandbox,
+  type ChosenSandbox,
+  type Confiner,
+  deviceGap,
+  enterSandbox,
+  enterSandboxConfined,
+  hasOwnBinary,
+  type InstalledPrograms,
+  installedPrograms,
+  landlockConfiner,
+  landlockGaps,
+  type Launch,
+  lentSandboxProblem,
+  Limiter,
+  localPathProblem,
+  makeOwnFolder,
+  mayLauncherMount,
+  outboundProblem,
+  planLentSandbox,
+  planSandbox,
+  renewResolverCopies,
+  replacedFiles,
+  reviewConfinement,
+  type SandboxPlan,
+  type SandboxView,
+  shareIpc,
+  viewOf,
+  withConfinement,
+  withMounts,
+  workerNetwork,
+} from "../../host/sandbox/mod.ts";
+import {
+  assetFolder,
+  dataDirectory,
+  formatInstanceId,
+  home,
+  localSecret,
+  NETWORK_VARIABLE,
+  OWN_FOLDER_VARIABLE,
+  recordConfinement,
+  SANDBOX_VARIABLE,
+} from "../../host/home/mod.ts";
 import { makeLogFiles } from "../../host/logs/mod.ts";
 import type { FolderMount } from "../../host/sys/mod.ts";
 import { withContainerOrder } from "../../image/container/mod.ts";
-import { completePackage, packageManifest, type PackageManifest, packagePath, prepareView, programSettings, roleOf, serviceFiles, showsFiles } from "../../package/mod.ts";
+import {
+  completePackage,
+  type PackageManifest,
+  packageManifest,
+  packagePath,
+  prepareView,
+  programSettings,
+  roleOf,
+  serviceFiles,
+  showsFiles,
+} from "../../package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import { cronWarnings } from "./cron_warnings.ts";
 import { containerOrder, imageWarnings, unpackedImageOf, withContainer, workerVariables } from "./image_sandbox.ts";

@@ -141,7 +141,9 @@ function assertGrant({ name, key, level, apps, stages, until }: Grant): void {
   if (!FINGERPRINT.test(key)) refuse("expected the SHA256 fingerprint of a key");
   if (!["view", "deploy", "admin"].includes(level)) refuse("expected the level view, deploy or admin");
   if (until !== null && Number.isNaN(until.getTime())) refuse("its end is no time");
-  if (level === "admin" && apps.length + stages.length > 0) refuse("an admin may do everything, so give no --app or --stage");
+  if (level === "admin" && apps.length + stages.length > 0) {
+    refuse("an admin may do everything, so give no --app or --stage");
+  }
   if (level !== "admin" && apps.length === 0) refuse(`--can ${level} needs an application or a service: --app NAME`);
   for (const app of apps) assertServiceName(app);
   for (const stage of stages) assertStageName(stage.replaceAll("*", "x"));

@@ -36,7 +36,9 @@ export class Guard {
     const row = rowOf(method);
     const admit = async (args: unknown[]): Promise<Rights> => {
       const rights = await this.decide(method, row, args);
-      if (row?.notes !== undefined) this.#note(rights.grant, row, args, row.notes === true ? method : row.notes(...args));
+      if (row?.notes !== undefined) {
+        this.#note(rights.grant, row, args, row.notes === true ? method : row.notes(...args));
+      }
       return rights;
     };
     const shown = (answer: unknown, rights: Rights): unknown =>

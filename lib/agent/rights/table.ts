@@ -37,7 +37,10 @@ const VIEW = { level: "view" } as const;
 const VIEW_ONE = { level: "view", on: first } as const;
 const DEPLOY = { level: "deploy" } as const;
 const DEPLOY_ONE = { level: "deploy", on: first } as const;
-const CLAIM_ONE = { ...DEPLOY_ONE, claims: (rights: Rights, service: string, ..._: unknown[]) => rights.identityOf(service) };
+const CLAIM_ONE = {
+  ...DEPLOY_ONE,
+  claims: (rights: Rights, service: string, ..._: unknown[]) => rights.identityOf(service),
+};
 const ANY = { deployOnly: "any" } as const;
 const NO_ROLE = { deployOnly: "no role" } as const;
 const RELEASE = {

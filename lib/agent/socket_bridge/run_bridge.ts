@@ -43,7 +43,9 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   const listener = await listenUnix(bridgeSocket(process.pid), {
     onLink(link) {
       checkConfinement();
-      if (outdated.signal.aborted) return void refuse(link, "draining", "this bridge has ended: ask the node agent for another");
+      if (outdated.signal.aborted) {
+        return void refuse(link, "draining", "this bridge has ended: ask the node agent for another");
+      }
       void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.notify());
     },
   });

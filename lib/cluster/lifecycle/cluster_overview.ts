@@ -70,7 +70,8 @@ export class ClusterOverview {
 
   /** The addresses, without ports, at which this node knows the other members. */
   hosts(): string[] {
-    return this.options.network()?.remoteNodes.members().flatMap(({ address }) => parseHostPort(address)?.host ?? []) ?? [];
+    return this.options.network()?.remoteNodes.members().flatMap(({ address }) => parseHostPort(address)?.host ?? []) ??
+      [];
   }
 
   /** Like `members`, for a caller that polls. This node's count of instances may be as old as the list of `watch`. */

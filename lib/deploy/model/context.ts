@@ -15,7 +15,9 @@ export interface Context extends Reporter {
   /** The agent of this node, or of the node that the option `on` names. */
   readonly agent: AgentClient;
   /** The session with the server under `--remote`. The agent then has another home than this process. */
-  readonly remote: { readonly client: RpcClient; readonly hostOption: string | undefined; readonly isLimited?: boolean } | undefined;
+  readonly remote:
+    | { readonly client: RpcClient; readonly hostOption: string | undefined; readonly isLimited?: boolean }
+    | undefined;
 }
 
 /** The context that a program gives to `plan` and `execute`. */

@@ -21,7 +21,9 @@ export async function checkNewerCommits({ agent }: Context, { services, options 
     throw new CellError(
       "FAILED_PRECONDITION",
       `${service} runs a newer commit than yours: ${user} deployed ${commit.hash.slice(0, 7)} ` +
-        `(${shortened(commit.subject, SUBJECT_LENGTH_MAX)}). Nothing was changed. Merge it first, or go back with --force`,
+        `(${
+          shortened(commit.subject, SUBJECT_LENGTH_MAX)
+        }). Nothing was changed. Merge it first, or go back with --force`,
     );
   }
 }

@@ -87,7 +87,9 @@ export class EventsService implements EventsApi {
     const { name, realm } = callingPublisher();
     await this.#inform();
     // An event replaces the one with its key, which must not be that of another realm.
-    const own = events.map((one) => realm === undefined || one.key === null ? one : { ...one, key: `${realm}:${one.key}` });
+    const own = events.map((one) =>
+      realm === undefined || one.key === null ? one : { ...one, key: `${realm}:${one.key}` }
+    );
     return await this.hub.delayed.publish(inCallerStage(own), name);
   }
 

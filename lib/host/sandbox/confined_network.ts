@@ -4,7 +4,7 @@
  */
 import { execute } from "../sys/mod.ts";
 import { addVisitorRoute, closeNetworks, openOwnerOfNamespace } from "../sys/namespaces/mod.ts";
-import { passFileOn } from "./landlock_launcher.ts";
+import { FIRST_FILE, passFileOn } from "./landlock_launcher.ts";
 import { HELPER_FILES } from "./outbound_network.ts";
 import { systemProgram } from "./system_programs.ts";
 
@@ -24,11 +24,16 @@ export function connectConfined([order, pid, ...slirp]: readonly string[]): neve
   const { launcher, closed }: ConnectOrder = JSON.parse(order!);
   const owner = openOwnerOfNamespace(Number(pid), "net");
   const network = `/proc/${pid}/ns/net`;
-  const enter = [systemProgram("nsenter")!, "--user=/proc/self/fd/3", `--net=${network}`, "--preserve-credentials"];
+  const asOwner = (
+    fd: number,
+  ): string[] => [systemProgram("nsenter") ?? "nsenter", `--user=/proc/self/fd/${fd}`, "--preserve-credentials"];
   const stdio = ["ignore", "ignore", "ignore", owner] as unknown as ["ignore", "ignore", "ignore"];
-  if (!Bun.spawnSync([...enter, "--", ...launcher, CLOSE, ...closed], { stdio }).success) process.exit(1);
+  if (
+    !Bun.spawnSync([...asOwner(FIRST_FILE), `--net=${network}`, "--", ...launcher, CLOSE, ...closed], { stdio }).success
+  ) process.exit(1);
   for (const fd of [owner, ...HELPER_FILES]) passFileOn(fd);
-  const command = [...slirp, `--userns-path=/proc/self/fd/${owner}`, "--netns-type=path", network, "eth0"];
+  // With `--userns-path` instead, slirp4netns 1.2 cannot enter its own sandbox as a normal user.
+  const command = [...asOwner(owner), "--", ...slirp, "--netns-type=path", network, "eth0"];
   return execute({ command, env: {}, ignoredSignals: [], heldSignals: [] });
 }
 

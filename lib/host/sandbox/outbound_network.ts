@@ -27,7 +27,9 @@ const OUTBOUND_CHECK_MS = 5 * SECOND;
 
 /** Only the first pid counts, because the sandbox can write into the pipe too. */
 function script(connector: readonly string[]): string {
-  const [before, after] = connector.length === 0 ? ["", '"$pid" eth0'] : [`${connector.map(quoted).join(" ")} "$pid"`, ""];
+  const [before, after] = connector.length === 0
+    ? ["", '"$pid" eth0']
+    : [`${connector.map(quoted).join(" ")} "$pid"`, ""];
   return `slirp=$1 cidr=$2 unshare=$3 sandbox=$4 pid=; shift 4
 (
   cd /; exec <&6 >/dev/null 2>&1 3<&- 4>&- 5<&- 8<&-

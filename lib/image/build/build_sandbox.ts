@@ -30,7 +30,8 @@ if [ -e $ipv6 ] && ip address add ${IPV6.container}/64 dev eth0 nodad; then
   for network in ${IPV6_NETWORKS.join(" ")}; do ip route add $network via ${IPV6.gateway}; done
 fi`;
 /** The same for a limited person's build, which gets no IPv6: see `closeNetworks`. */
-const connectWithout = (closed: readonly string[]): string => `ipv6=/proc/sys/net/ipv6/conf/default/disable_ipv6
+const connectWithout = (closed: readonly string[]): string =>
+  `ipv6=/proc/sys/net/ipv6/conf/default/disable_ipv6
 [ ! -e $ipv6 ] || echo 1 >$ipv6
 for network in 127.0.0.0/8 ${closed.join(" ")}; do ip route add unreachable $network; done
 ${CONNECT_OUTBOUND}`;

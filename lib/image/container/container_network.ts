@@ -2,7 +2,16 @@ import { logFailure, MS, orElse, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { connectOutbound, exitWithOutbound } from "../../host/sandbox/mod.ts";
 import { isReadableWithin, RawDatagramSocket, textIfReadable } from "../../host/sys/mod.ts";
-import { addIpv6Routes, addLocalAddress, addVisitorRoute, allowLowPorts, allowPings, closeNetworks, configureIpv6ByHand, rejectRoute } from "../../host/sys/namespaces/mod.ts";
+import {
+  addIpv6Routes,
+  addLocalAddress,
+  addVisitorRoute,
+  allowLowPorts,
+  allowPings,
+  closeNetworks,
+  configureIpv6ByHand,
+  rejectRoute,
+} from "../../host/sys/namespaces/mod.ts";
 import type { ContainerOrder } from "./container_order.ts";
 
 /** The IPv6 addresses that slirp4netns expects. They are private, so programs prefer IPv4 where a host has both. */
@@ -45,7 +54,11 @@ export function containerAddress(subnet: string): string {
 }
 
 /** Sets up the worker's network namespace. If slirp4netns ends later, this process exits, so that both start anew. */
-export function setUpNetwork(subnet: string, { hasOutbound, closed }: Pick<ContainerOrder, "hasOutbound" | "closed">, log: (line: string) => void): void {
+export function setUpNetwork(
+  subnet: string,
+  { hasOutbound, closed }: Pick<ContainerOrder, "hasOutbound" | "closed">,
+  log: (line: string) => void,
+): void {
   allowLowPorts();
   allowPings();
   addLocalAddress(containerAddress(subnet));

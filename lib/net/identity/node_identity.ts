@@ -101,7 +101,13 @@ export class NodeIdentity {
       notBeforeMs: nowMs - CLOCK_TOLERANCE_MS,
       notAfterMs,
       pathLength: undefined,
-      uri: formatIdentity({ cluster: this.clusterId, node: this.nodeId, service, instance: instance.instance, confinedTo }),
+      uri: formatIdentity({
+        cluster: this.clusterId,
+        node: this.nodeId,
+        service,
+        instance: instance.instance,
+        confinedTo,
+      }),
       nodeCertificate: this.certificate.der,
     }, { name: this.certificate.name, key: this.key });
     const chain = [der, this.certificate.der, ...this.lineage];

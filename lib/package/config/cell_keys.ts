@@ -2,7 +2,6 @@ import {
   DAY,
   DRAIN_GRACE_MS,
   DRAIN_TIMEOUT_MAX,
-  MIB,
   parseConditions,
   parseDurationMs,
   parsePercentage,

@@ -17,10 +17,12 @@ const SELF_GUARDING: readonly string[] = [NUCLEUS, "consensus"];
 /** The realm to which a peer is confined; undefined if it is not. Throws like `verifiedCaller`, naming `called`. */
 export function confinementOf(peer: Peer | undefined, called: string): string | undefined {
   if (peer?.kind === "instance") return peer.clusterKey === undefined ? peer.confinedTo : peer.confinedTo && NO_REALM;
-  if (peer?.kind !== "process" || !hasConfined() || !isSandboxed(peer)) return undefined;
+  if (peer?.kind !== "process" || !hasConfined()) return undefined;
   const service = verifiedCaller(called, peer);
   // A process can spoil the mark that names its service, and must gain nothing by that.
-  return service === undefined ? NO_REALM : recordedConfinement(service);
+  if (service === undefined) return isSandboxed(peer) ? NO_REALM : undefined;
+  // This includes the service's bridges, which have no sandbox.
+  return recordedConfinement(service);
 }
 
 /**
@@ -46,7 +48,9 @@ export function confinementRefusal(
   if (caller !== undefined && sharesWith(list, caller)) return undefined;
   return notStartedError(
     "PERMISSION_DENIED",
-    `calling ${service}: ${caller ?? "the caller"} is confined to ${confinedTo}. To share ${service} with it, name it ` +
+    `calling ${service}: ${
+      caller ?? "the caller"
+    } is confined to ${confinedTo}. To share ${service} with it, name it ` +
       `in ${ACCESS_KEY} in the cell.toml of ${service}.`,
   );
 }

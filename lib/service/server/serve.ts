@@ -138,7 +138,8 @@ export async function serve(
     schema,
     handlers,
     ...companions && { manage: companions.manage },
-    authorize: (peer) => peerRefusal(claim.name, peer) ?? confinementRefusal(claim.name, options.realm, list, peer) ?? authorize?.(peer),
+    authorize: (peer) =>
+      peerRefusal(claim.name, peer) ?? confinementRefusal(claim.name, options.realm, list, peer) ?? authorize?.(peer),
     restrict: (peer, method, claimed) =>
       strangerRefusal(claim.name, list, claimed) ?? hiddenCallerRefusal(claim.name, peer, claimed) ??
         restrict?.(peer, method),

@@ -56,7 +56,9 @@ export class UntrustedCallerGuard {
         const operations = [...action.success, ...action.failure];
         const selections = [...action.conditions, ...operations].map((one) => "key" in one ? one : one.selection);
         if (selections.some((one) => this.#leavesStage(one))) await this.#assertProduction(OTHER_KEYS);
-        if (selections.some((one) => this.#leavesRealm(one))) this.#assertShared(await this.member.storeFor(), selections);
+        if (selections.some((one) => this.#leavesRealm(one))) {
+          this.#assertShared(await this.member.storeFor(), selections);
+        }
         if (selections.some(selectsAgentsKeys)) await this.#assert(await this.member.storeFor(), AGENTS_KEYS);
         return await this.assertLeases(operations.flatMap((one) => one.kind === "put" && one.lease || []));
       }
@@ -81,7 +83,9 @@ export class UntrustedCallerGuard {
     const stale = await this.member.storeFor("stale");
     const store = leases.every((id) => stale.lease(id) !== undefined) ? stale : await this.member.storeFor();
     if (leases.some((id) => this.#isOutside(store.lease(id)?.owner))) await this.#assertProduction(OTHER_LEASES);
-    if (leases.some((id) => (store.lease(id)?.owner ?? this.#caller) !== this.#caller)) this.#assertUnconfined(OTHER_LEASES);
+    if (leases.some((id) => (store.lease(id)?.owner ?? this.#caller) !== this.#caller)) {
+      this.#assertUnconfined(OTHER_LEASES);
+    }
     if (leases.some((id) => store.lease(id)?.owner === NUCLEUS)) await this.#assert(store, AGENTS_LEASES);
   }
 
@@ -109,14 +113,19 @@ export class UntrustedCallerGuard {
 
   #assertShared({ rules }: KeyValueStore, selections: readonly Selection[]): void {
     const isShared = (selection: Selection): boolean =>
-      rules.some(({ caller, prefix }) => caller === this.#caller && prefix.endsWith("/") && isWithin(selection, prefix));
+      rules.some(({ caller, prefix }) =>
+        caller === this.#caller && prefix.endsWith("/") && isWithin(selection, prefix)
+      );
     if (selections.every((one) => !this.#leavesRealm(one) || isShared(one))) return;
     this.#assertUnconfined(`use other keys than those that begin with "${realmParts(this.#realm!).app}/"`);
   }
 
   #assertUnconfined(attempted: string): void {
     if (this.#realm === undefined) return;
-    throw new CellError("PERMISSION_DENIED", `${this.#caller} is confined to ${this.#realm}, so it may not ${attempted}`);
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `${this.#caller} is confined to ${this.#realm}, so it may not ${attempted}`,
+    );
   }
 
   #leavesStage(selection: Selection): boolean {

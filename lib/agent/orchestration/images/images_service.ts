@@ -29,7 +29,12 @@ type Stream<Item> = AsyncGenerator<Item, void, void>;
 
 /** Answers the agent's methods for images. A pull goes on if its caller leaves. */
 export class ImagesService implements ImagesApi {
-  constructor(private readonly images: NodeImages, private readonly kept: KeptImages, private readonly fleet: Fleet, private readonly nodeHosts: () => string[]) {}
+  constructor(
+    private readonly images: NodeImages,
+    private readonly kept: KeptImages,
+    private readonly fleet: Fleet,
+    private readonly nodeHosts: () => string[],
+  ) {}
 
   async *resolveImage(request: ImageRequest): Stream<ImageSummary> {
     yield await this.images.resolve(request);

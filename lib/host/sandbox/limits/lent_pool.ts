@@ -61,7 +61,9 @@ export class LentPool {
     const folder = join(parent, `${this.limits.pool}@0.000000`);
     mkdirSync(folder, { recursive: true });
     const { "memory.high": _, "memory.oom.group": __, ...files } = limitFiles(this.limits, this.controllers);
-    if (this.#shares && this.controllers.includes("pids")) files["pids.max"] = String(this.#shares.instances * threadsMax());
+    if (this.#shares && this.controllers.includes("pids")) {
+      files["pids.max"] = String(this.#shares.instances * threadsMax());
+    }
     for (const [file, text] of Object.entries(files)) {
       if (file !== "memory.swap.max" || existsSync(join(folder, file))) writeFileSync(join(folder, file), text);
     }

@@ -66,7 +66,9 @@ export class LimitedWorker {
     const limit = this.#keptByAgent("processes");
     const { level, container, lent, confined } = this.plan;
     // An image adds a second bubblewrap, and slirp4netns.
-    const ofImage = container === undefined ? Number(confined?.outbound !== undefined) : BUBBLEWRAP_PROCESSES + Number(container.hasOutbound);
+    const ofImage = container === undefined
+      ? Number(confined?.outbound !== undefined)
+      : BUBBLEWRAP_PROCESSES + Number(container.hasOutbound);
     // A worker that writes its own log has a shell for that.
     const ofLog = lent === undefined ? 1 : 0;
     const count = (this.tree?.size ?? 0) - (level === "bubblewrap" ? BUBBLEWRAP_PROCESSES : 0) - ofImage - ofLog;
