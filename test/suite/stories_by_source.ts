@@ -51,6 +51,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "cmd/remote": ["test/remote", "test/setup"],
   "cmd/restore": ["test/cluster_backup"],
   "cmd/run": ["test/service"],
+  "cmd/runs": ["test/workflows"],
   "cmd/secret": ["test/cluster/fleet/secrets", "test/cluster/fleet/secrets_and_rollback_on_one_node"],
   "cmd/setup": ["test/setup", "test/tutorials"],
   "cmd/ssh_server": ["test/remote"],
