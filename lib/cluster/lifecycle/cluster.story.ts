@@ -68,6 +68,7 @@ function node(name: string, network: Partial<NetworkSettings> = {}, id = name) {
       weight: 1,
       labels: {},
       capacity: 1,
+      caps: {},
       heartbeatMs: 1000,
       network: { ...NETWORK, ...network },
     },

@@ -20,6 +20,7 @@ test("a home gets its directories and the node's id, and the second time nothing
     weight: 1,
     labels: {},
     capacity: first.capacity,
+    caps: {},
     heartbeatMs: 5000,
     network: NETWORK_DEFAULTS,
   };

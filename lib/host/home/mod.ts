@@ -120,3 +120,4 @@ export { appVariables, ownApp, ownScope, PREFIXED_VARIABLE } from "./own_app.ts"
 export * from "./scope_records.ts";
 export { mountPointOf } from "./mount_point.ts";
 export { type AppCap, CPU, MEMORY } from "./node_config/limit_types.ts";
+export { ipVersion } from "./node_config/ip_version.ts";

@@ -1,9 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { realmParts } from "../../base/mod.ts";
-import { home, nodeFile, readNodeFile } from "../home/mod.ts";
+import { home, ipVersion, nodeFile, readNodeFile } from "../home/mod.ts";
 import { freeSubnet } from "./container_subnet.ts";
 import type { CapLimits } from "./lent_limits.ts";
 import { outboundProblem } from "./outbound_network.ts";
@@ -23,7 +22,10 @@ const NOT_INTERNET: readonly string[] = [
 /** Returns the networks that confined code does not reach. `nodeHosts` are the addresses of the cluster's nodes. */
 export function closedNetworks(nodeHosts: readonly string[]): string[] {
   const own = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
-  return [...NOT_INTERNET, ...new Set([...own, ...nodeHosts].filter(isIPv4).map((address) => `${address}/32`))];
+  return [
+    ...NOT_INTERNET,
+    ...new Set([...own, ...nodeHosts].filter((host) => ipVersion(host) === 4).map((address) => `${address}/32`)),
+  ];
 }
 
 /** Reads the cap of a realm's application, which all its stages share. Throws like `readNodeFile`. */
