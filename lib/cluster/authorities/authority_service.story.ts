@@ -48,7 +48,7 @@ function agent(name: string, managers = ["*"], keys = join(folder, name)) {
   const place = { id: name, region: "r", zone: "z", weight: 1, labels: {}, capacity: 1, heartbeatMs: 1000 };
   const cluster = new Cluster({
     keys,
-    settings: { ...place, network: { ...network, preset: "lan" } },
+    settings: { ...place, caps: {}, network: { ...network, preset: "lan" } },
     version: "1.2.3",
     node: {
       startsHere: () => false,
