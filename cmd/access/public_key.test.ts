@@ -13,7 +13,9 @@ test.skipIf(lacksTools("ssh-keygen")).each(["ed25519", "ecdsa", "rsa"])(
     expect(readFingerprint(`${path}.pub`)).toBe((await Bun.$`ssh-keygen -l -f ${path}`.text()).split(" ")[1]!);
     expect(() => readFingerprint(path)).toThrow("expected one public key");
     const line = readFileSync(`${path}.pub`, "utf8").trim();
-    for (const text of [`${line}\n${line}`, `command="sh" ${line}`]) expect(fingerprintOf(text)).toBeUndefined();
+    for (const text of [`${line}\n${line}`, `command="sh" ${line}`, line.slice(0, 60)]) {
+      expect(fingerprintOf(text)).toBeUndefined();
+    }
     await Bun.$`rm -r ${join(path, "..")}`;
   },
 );

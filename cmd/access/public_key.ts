@@ -8,9 +8,22 @@ export function fingerprintOf(line: string): string | undefined {
   const [, type, base64] = PUBLIC_KEY.exec(line) ?? [];
   if (type === undefined || type.includes("-cert-")) return undefined;
   const bytes = Buffer.from(base64!, "base64");
-  // The key's bytes begin with its type, after four bytes of length.
-  if (bytes.toString("latin1", 4, 4 + type.length) !== type) return undefined;
+  const fields = fieldsOf(bytes);
+  // A key that was cut off or wrapped while it was pasted would get a grant that nobody can use.
+  const count = (type.includes("ed25519") ? 2 : 3) + Number(type.startsWith("sk-"));
+  if (fields?.length !== count || fields[0]!.toString("latin1") !== type) return undefined;
   return `SHA256:${Bun.SHA256.hash(bytes, "base64").replace(/=+$/, "")}`;
+}
+
+/** Splits a key into its fields, each of which follows four bytes of length. Undefined if the last is incomplete. */
+function fieldsOf(bytes: Buffer): Buffer[] | undefined {
+  const fields: Buffer[] = [];
+  let at = 0;
+  while (at + 4 <= bytes.length) {
+    const end = at + 4 + bytes.readUInt32BE(at);
+    fields.push(bytes.subarray(at + 4, at = end));
+  }
+  return at === bytes.length ? fields : undefined;
 }
 
 /** The fingerprint of the key in a file. The error never quotes the file, which may be a private key. */
