@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { DAY, SECOND, toCellError } from "../../lib/base/mod.ts";
-import type { Admission, ListedGrant } from "../../lib/service/agent_api/mod.ts";
+import type { Admission, Grant, ListedGrant } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, withAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";
@@ -13,6 +13,7 @@ import { warn } from "../terminal/warn.ts";
 import { readFingerprint } from "./public_key.ts";
 
 const UNTIL_MS_MAX = 3650 * DAY;
+const ADMIN_WARNING = "an admin could also copy the nodes' keys, and leave code behind";
 
 /** `cell access` */
 export function command(): AnyCommand {
@@ -56,9 +57,18 @@ function addCommand(): AnyCommand {
     .action(async (name, { key, can: level, app: apps = [], stage: stages = [], until: lastsMs }, add) => {
       const until = lastsMs === undefined ? null : new Date(Date.now() + lastsMs);
       const grant = { name, key: readFingerprint(key), level, apps, stages, until };
-      await withAgent((agent) => agent.addGrant(grant));
-      if (add.optsWithGlobals().json) await printJson(grant);
-      else say(`${name} has access, with --remote cell@HOST`);
+      await withAgent(async (agent) => {
+        const earlier = await agent.addGrant(grant);
+        say(`${name} has access, with --remote cell@HOST: ${rightsText(grant)}`);
+        if (add.optsWithGlobals().json) await printJson(grant);
+        if (earlier === null) return;
+        const otherKey = earlier.grant.key === grant.key ? "" : ", with another key";
+        say(`That replaces the earlier grant: ${rightsText(earlier.grant)}${otherKey}`);
+        const secrets = await readableSecrets(agent, earlier);
+        if (secrets.length > 0) say(replaceAdvice(name));
+        for (const secret of secrets) say(`${secret.service} ${secret.name}`);
+        if (earlier.grant.level === "admin" && (level !== "admin" || otherKey)) warn([ADMIN_WARNING]);
+      });
     });
 }
 
@@ -73,12 +83,22 @@ function removeCommand(): AnyCommand {
         const removed = await agent.removeGrant(name);
         say(`${name} has no access any more`);
         const secrets = await readableSecrets(agent, removed);
-        if (secrets.length > 0) say(`${name} could have read these secrets. Replace them with cell secret set:`);
+        if (secrets.length > 0) say(replaceAdvice(name));
         if (remove.optsWithGlobals().json) await printJson({ name, secrets });
         else await printLines(secrets.map((secret) => `${secret.service} ${secret.name}`));
-        if (removed.grant.level === "admin") warn(["an admin could also copy the nodes' keys, and leave code behind"]);
+        if (removed.grant.level === "admin") warn([ADMIN_WARNING]);
       });
     });
+}
+
+function rightsText({ level, apps, stages, until }: Grant): string {
+  const scope = stages.length === 0 ? "production and all stages" : `the stages ${stages.join(", ")}`;
+  const what = level === "admin" ? "everything" : `${level} ${apps.join(", ")} in ${scope}`;
+  return `${what}, ${until === null ? "without an end" : `until ${localTime(until)}`}`;
+}
+
+function replaceAdvice(name: string): string {
+  return `${name} could have read these secrets. Replace them with cell secret set:`;
 }
 
 async function readableSecrets(

@@ -67,8 +67,10 @@ export class PersonSession implements SessionLimit, Disposable {
     return this.agent.assertAllowed(this.admission.grant.key, action);
   }
 
-  assertCommand({ words: [command = ""] }: Pick<RunRequest, "words">): Promise<void> {
-    return this.assertAllowed({ kind: "other", what: `cell ${command}` });
+  /** An admin's command goes into the history, unless it only reads or the agent records its change itself. */
+  async assertCommand({ words: [command = ""] }: Pick<RunRequest, "words">): Promise<void> {
+    if (!this.isLimited && CLIENT_COMMANDS.includes(command)) return;
+    await this.assertAllowed({ kind: "other", what: `cell ${command}` });
   }
 
   /** Opens a dashboard, whose token ends with the session. */

@@ -39,7 +39,8 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
   using person = key === undefined ? undefined : await PersonSession.open(key, gone.resolve);
   const deployOnly = key === undefined && args.length > 0 ? new DeployOnly(roles.map(({ name }) => name)) : undefined;
   const limit: SessionLimit | undefined = person?.isLimited ? person : deployOnly;
-  const assertAdmin = async (what: string): Promise<void> => await limit?.assertAllowed({ kind: "other", what });
+  const assertAdmin = async (what: string): Promise<void> =>
+    await (person ?? limit)?.assertAllowed({ kind: "other", what });
   const relays = new Map<string, Relay>();
   const relayTo = async (service: string): Promise<Relay> =>
     relays.get(service) ??
@@ -87,7 +88,7 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
       },
       /** Runs a `cell` command. The methods `signal` and `resize` act on the most recently started command. */
       async *run(request: RunRequest, input: AsyncIterable<Uint8Array>) {
-        await limit?.assertCommand(request);
+        await (person ?? limit)?.assertCommand(request);
         commands.push(new ChildCommand(request, input));
         yield* commands.at(-1)!.output();
       },

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
-import { AGENT_SCHEMA, type KeptService, type ListedGrant } from "../../lib/service/agent_api/mod.ts";
+import { type Admission, AGENT_SCHEMA, type KeptService, type ListedGrant } from "../../lib/service/agent_api/mod.ts";
 import type { Timeline } from "../../lib/service/history/mod.ts";
 import {
   type ClusterNode,
@@ -237,6 +237,14 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     for (const [method, ...args] of [["secrets", "billing"], ["finishAppDeploy", "shop", []]] as const) {
       expect(await agent.call(method, args).catch(({ code }) => code)).toBe("PERMISSION_DENIED");
     }
+  });
+
+  test("narrowing a grant lists the secrets that it no longer covers", async () => {
+    const kim = { name: "kim", key: `SHA256:${"k".repeat(43)}`, apps: ["shop"], stages: [], until: null };
+    expect(await vps.ask<Admission | null>("addGrant", { ...kim, level: "deploy" })).toBeNull();
+    expect((await vps.ask<Admission>("addGrant", { ...kim, level: "deploy" })).services).toEqual([]);
+    expect((await vps.ask<Admission>("addGrant", { ...kim, level: "view" })).services).toContain("orders");
+    await vps.ok(words("access rm kim"));
   });
 
   test("removal on another node ends a session, and lists the secrets", async () => {

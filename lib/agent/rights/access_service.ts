@@ -45,10 +45,13 @@ export class AccessService implements AccessApi {
     return this.options.grants.list();
   }
 
-  async addGrant(grant: Grant): Promise<void> {
+  async addGrant(grant: Grant): Promise<Admission | null> {
     const { name, level, apps, stages } = grant;
-    await this.options.grants.set(name, grant);
+    const earlier = await this.options.grants.set(name, grant);
     this.#note(`${name} may now ${[level === "admin" ? "do everything" : level, ...apps, ...stages].join(" ")}`);
+    if (earlier === undefined) return null;
+    const kept = new Set(earlier.key === grant.key && level !== "view" ? this.#admission(grant).services : []);
+    return { grant: earlier, services: this.#admission(earlier).services.filter((service) => !kept.has(service)) };
   }
 
   async removeGrant(name: string): Promise<Admission> {
@@ -97,7 +100,10 @@ export class AccessService implements AccessApi {
 
   async assertAllowed(key: string, action: SessionAction): Promise<void> {
     await this.options.fleet.informed();
-    await new Guard(key, this.options).decide(...rowOfAction(action), []);
+    const { grant } = await new Guard(key, this.options).decide(...rowOfAction(action), []);
+    if (action.kind === "other") {
+      this.options.record({ kind: "access", service: NUCLEUS, text: action.what, user: grant.name });
+    }
   }
 
   #admission(grant: Grant): Admission {

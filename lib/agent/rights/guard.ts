@@ -1,4 +1,4 @@
-import { type CellError, notStartedError, SECOND, shortened } from "../../base/mod.ts";
+import { CellError, notStartedError, SECOND, shortened } from "../../base/mod.ts";
 import { isServiceName, NUCLEUS } from "../../host/home/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { AGENT_SCHEMA, type Grant, type Level } from "../../service/agent_api/mod.ts";
@@ -46,15 +46,26 @@ export class Guard {
     const call = async (...args: unknown[]): Promise<unknown> => {
       const rights = await admit(args);
       const claim = rights.grant.level === "admin" ? undefined : row!.claims?.(rights, ...args);
-      const answer = await Reflect.apply(fn, self, args);
+      const answer = await Promise.try(() => Reflect.apply(fn, self, args)).catch((error: unknown) => {
+        throw this.#ifRefused(error, rights.grant, method, row, args);
+      });
       if (claim !== undefined) this.options.names.claim(claim);
       return shown(answer, rights);
     };
     const decideAgain = (args: unknown[]): Promise<Rights> => this.decide(method, row, args);
+    const ifRefused = (error: unknown, grant: Grant, args: unknown[]): unknown =>
+      this.#ifRefused(error, grant, method, row, args);
+    async function* items(grant: Grant, args: unknown[]): AsyncGenerator<unknown> {
+      try {
+        yield* Reflect.apply(fn, self, args);
+      } catch (error) {
+        throw ifRefused(error, grant, args);
+      }
+    }
     async function* stream(...args: unknown[]): AsyncGenerator<unknown> {
       let rights = await admit(args);
       let decidedAtMs = performance.now();
-      for await (const item of Reflect.apply(fn, self, args)) {
+      for await (const item of items(rights.grant, args)) {
         if (performance.now() - decidedAtMs > DECISION_MS) {
           rights = await decideAgain(args);
           decidedAtMs = performance.now();
@@ -89,6 +100,14 @@ export class Guard {
     const scope = `${apps.join(", ")}${stages.length === 0 ? "" : ` in the stages ${stages.join(", ")}`}`;
     const refused = `${what}${service === undefined ? "" : ` for ${service}`}`;
     return notStartedError("PERMISSION_DENIED", `${name} may only ${level} ${scope}: ${refused} is not allowed`);
+  }
+
+  /** Records a refusal that a method has made itself, such as of a package that asks for too much. Returns `error`. */
+  #ifRefused(error: unknown, { name }: Grant, method: string, row: AnyRow | undefined, args: unknown[]): unknown {
+    if (!(error instanceof CellError) || error.code !== "PERMISSION_DENIED") return error;
+    const service = (row && servicesOf(row, args).find(isServiceName)) ?? NUCLEUS;
+    this.options.record({ kind: "refusal", service, user: name, text: `refused: ${method}` });
+    return error;
   }
 
   /** An entry about no service is the agent's, so that only those see it who see everything. */

@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { CellError } from "../../base/mod.ts";
 import { AGENT_SCHEMA, type Grant } from "../../service/agent_api/mod.ts";
 import { Guard } from "./guard.ts";
 import { rowOf } from "./table.ts";
@@ -40,6 +41,14 @@ test("each call is decided by the grant of that moment", async () => {
   for (grant of [{ ...grant, level: "view" as const }, undefined]) {
     await expect(restart()).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
   }
+});
+
+test("a refusal by the method itself is recorded too", async () => {
+  const entries: string[] = [];
+  const guard = guardOf(() => ({ ...ADMIN, level: "deploy", apps: ["shop"] }), entries);
+  const { fn } = guard.handler("rollback", { fn: () => Promise.reject(new CellError("PERMISSION_DENIED", "no")) });
+  await expect(Reflect.apply(fn, undefined, ["shop"])).rejects.toThrow("no");
+  expect(entries.at(-1)).toBe("refusal ada refused: rollback");
 });
 
 test("a deploy-only key calls these methods, and no other", () => {

@@ -33,15 +33,21 @@ export interface Admission {
 export interface AccessApi {
   /** The grants by name, including expired ones. */
   grants(): Promise<ListedGrant[]>; // @remote @idempotent
-  /** Replaces the grant of this name on all nodes. Throws ALREADY_EXISTS if another person has the key. */
-  addGrant(grant: Grant): Promise<void>; // @remote @idempotent
+  /**
+   * Replaces the grant of this name on all nodes. Returns the earlier one, with the services whose secrets its key could
+   * read and no longer can. Throws ALREADY_EXISTS if another person has the key.
+   */
+  addGrant(grant: Grant): Promise<Admission | null>; // @remote
   /** Ends a person's grant on all nodes, and returns it. Throws NOT_FOUND. */
   removeGrant(name: string): Promise<Admission>; // @remote
   /** The grant that holds for a key; null for none. For a login, the node first asks other nodes for their records. */
   admitKey(key: string, isLogin: boolean): Promise<Admission | null>; // @local @idempotent
   /** Serves these methods over `bytes`, as far as the key's grant allows each call, and in the name of its owner. */
   actAs(key: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>; // @remote
-  /** Throws PERMISSION_DENIED, and records that, unless the key may do something that is no method of the agent. */
+  /**
+   * Throws PERMISSION_DENIED, and records that, unless the key may do something that is no method of the agent. An
+   * admin's action of the kind "other" is recorded too.
+   */
   assertAllowed(key: string, action: SessionAction): Promise<void>; // @local @idempotent
 }
 

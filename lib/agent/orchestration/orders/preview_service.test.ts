@@ -19,6 +19,7 @@ async function takeoverChanges(current: string, next: () => string): Promise<Dep
   const local = { store: { service: () => stored }, sealed, supervisor: {} } as never;
   const fleet = { isKept: () => Promise.resolve(false) };
   const editor = {
+    confined: (request: unknown) => Promise.resolve(request),
     check: () => Promise.resolve({ size: undefined, sizing: DEFAULT_SIZING, variables: { warnings: [] } }),
   };
   const previews = new PreviewService(local, {} as never, { fleet, editor } as never);
