@@ -31,7 +31,7 @@ const DEPLOY_OWN = words(`unfitFor storePackageChanges packageFiles packageFileP
   undoRelease attributeRelease scale stop restart changeOn scaleByLoad schemaChanges tryBackup visitSite lockApp
   beginAppStep finishAppDeploy cancelAppDeploy restoreAppMember setWaitingApp deleteStageData secrets setSecrets
   secretsLostWith retainSecrets retainedSecrets dropRetainedSecrets findSecrets provideSecrets exec execInside pushData
-  restoreData backupState pullDataAs listKeys restoreKey deleteKey pullKey acceptUnrestored retryRuns cancelRuns
+  holdData restoreData backupState pullDataAs listKeys restoreKey deleteKey pullKey acceptUnrestored retryRuns cancelRuns
   runMisfits acceptRunMisfits runSchedule purgeEvents remove`);
 /** These would turn to a registry, so only their refusal is tried. */
 const PULLING = words("resolveImage downloadImage pullImage buildImage");
@@ -237,6 +237,16 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     for (const [method, ...args] of [["secrets", "billing"], ["finishAppDeploy", "shop", []]] as const) {
       expect(await agent.call(method, args).catch(({ code }) => code)).toBe("PERMISSION_DENIED");
     }
+  });
+
+  test("a person works with a service's data, and her unchanged deploy changes nothing", async () => {
+    laptop.write("shop/notes/notes.ts", "export const ping = (): void => {};");
+    laptop.write("shop/notes/cell.toml", "[cell.data]\ncopies = 1\n");
+    await ok("ann", "deploy shop");
+    expect((await cell("ann", "deploy shop")).stderr).toContain("shop is up to date");
+    await ok("ann", "exec notes -- touch note");
+    await ok("ann", "data pull notes pulled");
+    expect(existsSync(join(laptop.folder, "pulled/note"))).toBe(true);
   });
 
   test("narrowing a grant lists the secrets that it no longer covers", async () => {

@@ -188,7 +188,7 @@ const TABLE: Table = {
   exec: EXEC, execInside: EXEC, controlExec: DEPLOY,
   changeFormat: DEPLOY, pushData: DEPLOY_ONE, restoreData: DEPLOY_ONE, backupState: DEPLOY_ONE,
   pullDataAs: { ...DEPLOY_ONE, notes: () => "its data was downloaded" },
-  listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
+  holdData: DEPLOY_ONE, listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
   pullKey: { ...DEPLOY_ONE, notes: () => "the data of one of its keys was downloaded" },
   acceptUnrestored: { ...DEPLOY_ONE, notes: () => "it goes on without its restored data" },
 
@@ -220,7 +220,7 @@ const TABLE: Table = {
   removeWithKey: ADMIN_CHANGE, removeMember: ADMIN_CHANGE, join: ADMIN_CHANGE, leave: ADMIN_CHANGE, dialMember: ADMIN,
   tokens: ADMIN, createToken: ADMIN_CHANGE, revokeToken: ADMIN_CHANGE, coordinates: ADMIN, measureRtt: ADMIN,
   move: ADMIN, drain: ADMIN_CHANGE, undrain: ADMIN_CHANGE, shutdown: ADMIN_CHANGE, makeRoom: ADMIN_OPTIONAL,
-  holdData: ADMIN, takeOverData: ADMIN, exportBundle: ADMIN_CHANGE, importBundle: ADMIN_CHANGE,
+  takeOverData: ADMIN, exportBundle: ADMIN_CHANGE, importBundle: ADMIN_CHANGE,
   clusterBackup: ADMIN_OPTIONAL, undecidedFolders: ADMIN_OPTIONAL, bucketWarning: ADMIN_OPTIONAL,
   startClusterBackup: ADMIN_CHANGE, stopClusterBackup: ADMIN_CHANGE, setBackupDeputy: ADMIN_CHANGE,
   chooseForBackup: ADMIN_CHANGE, setCertificate: ADMIN_CHANGE,

@@ -53,7 +53,8 @@ export async function previewApp(
     const kept = fleet.find(({ name, release }) => name === service && release !== null);
     const request = { ...prepared.request, takesHostsFrom };
     const one = await previewService(context, { ...prepared, request, foundsStore }, options, outside);
-    const isSame = kept?.releases[0]?.package === sha256 && one.preview.changes.length === 0 &&
+    const isSame = kept?.releases[0]?.package === (one.preview.confinedPackage ?? sha256) &&
+      one.preview.changes.length === 0 &&
       !kept.isStopped &&
       !kept.isRollingOut && !members.some((member) => member.service === service && member.isPending);
     return { ...one, action: isSame ? "unchanged" : kept ? "update" : "create", kept };

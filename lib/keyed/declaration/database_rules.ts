@@ -17,7 +17,8 @@ export function liveRun(): KeyedRun {
   throw new CellError(
     "FAILED_PRECONDITION",
     run === undefined
-      ? 'db(): no keyed call is running here. Use it in a method with shardBy, as in method({ shardBy: "id" }, fn)'
+      ? 'db(): no keyed call is running here. Use it in a method with shardBy, as in method({ shardBy: "id" }, fn). ' +
+        "A workflow holds no key, so let its step call such a method"
       : `db(): the call of the key ${keyText(run.key)} has ended. Await this work, or make a keyed call for it`,
   );
 }

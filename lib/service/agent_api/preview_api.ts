@@ -38,6 +38,8 @@ export interface DeployPreview {
   breaks?: { species: string; paths: string[] };
   /** If other code replaces a release with workflows, the new `KeyedService.workflows` as JSON. See `RunsApi.runMisfits`. */
   nextWorkflows?: string;
+  /** If the agent would confine the release, the hash that its package has with that mark. */
+  confinedPackage?: string;
 }
 
 /** The settings that restrict a service: its access list and its sandbox. */

@@ -74,9 +74,14 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     // Check the sandbox only if the service runs here. Other nodes lack the package, and this node may get no replica.
     const isHere = here !== undefined || isPinnedTo(sizing, this.parts.fleet.view?.self.id ?? "");
     const sandbox = !isHere ? undefined : orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
+    const isMarked = request.package !== given.package;
+    const isNewlyConfined = isMarked && before !== undefined && !comparedManifest(before.package)?.isConfined;
     const warnings = [
       ...preview.warnings ?? [],
       ...variables.warnings,
+      ...isNewlyConfined
+        ? [`${service} is confined from now on, also after an admin's deploy: cell help guide confinement`]
+        : [],
       ...forcedOverlapWarnings(before?.package, request),
     ];
     const isDown = isPinned(sizing) && this.local.supervisor.core.service(service)?.state === "down";
@@ -85,6 +90,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       ...warnings.length > 0 && { warnings },
       sandboxWarnings: [...sandbox?.warnings ?? []],
       isDown,
+      ...isMarked && { confinedPackage: request.package },
     };
   }
 
