@@ -9,7 +9,7 @@ import { decodeRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, isMachineTerm, orElse } from "../../../base/mod.ts";
 import type { Variables } from "../../../fleet/artifacts/mod.ts";
 import { isPinned, isPinnedTo, type ReleaseArtifacts, type Sizing } from "../../../fleet/mod.ts";
-import { packageManifest, packageSchema } from "../../../package/mod.ts";
+import { packageManifest, packageManifest, packageSchema } from "../../../package/mod.ts";
 import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
 import type { AgentService } from "../../api/mod.ts";
 import {
@@ -75,7 +75,8 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     const isHere = here !== undefined || isPinnedTo(sizing, this.parts.fleet.view?.self.id ?? "");
     const sandbox = !isHere ? undefined : orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
     const isMarked = request.package !== given.package;
-    const isNewlyConfined = isMarked && before !== undefined && !comparedManifest(before.package)?.isConfined;
+    const isNewlyConfined = isMarked && before !== undefined &&
+      !orElse(() => packageManifest(before.package).isConfined, false);
     const warnings = [
       ...preview.warnings ?? [],
       ...variables.warnings,
