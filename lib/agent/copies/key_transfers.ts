@@ -75,6 +75,7 @@ export class KeyTransfers implements KeysApi {
   }
 
   async *restoreKey(service: string, keyJson: string, at?: Date): AsyncGenerator<RestoredKey, void, void> {
+    this.transfers.assertMayWrite(service);
     const key = parseKey(keyJson);
     await using staged = await this.#stage(service, key, at?.getTime() ?? Infinity, RESTORED_FILE);
     const replaced = await this.#mutex.run(service, async () => {

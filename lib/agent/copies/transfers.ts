@@ -35,6 +35,8 @@ import type {
   ReplacedData,
   SchemaChanges,
 } from "../../service/agent_api/mod.ts";
+import { unconfinedError } from "../../service/mod.ts";
+import { actingPerson } from "../../service/people/mod.ts";
 import { OwnedBackup } from "./backups.ts";
 import type { DataOptions } from "./data_options.ts";
 import { assertFillsVolume, imageVolumesOf } from "./image_volumes.ts";
@@ -175,6 +177,7 @@ export class Transfers implements DataTransferApi {
   }
 
   async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
+    this.assertMayWrite(service);
     const volumes = imageVolumesOf(this.options.local, service) ?? [];
     const check = (staged: string): void => assertFillsVolume(staged, volumes);
     const signal = currentCall()?.signal;
@@ -183,6 +186,7 @@ export class Transfers implements DataTransferApi {
   }
 
   async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {
+    this.assertMayWrite(service);
     const entry = this.required(service);
     const signal = currentCall()?.signal;
     const repository = await entry.backup.flushed();
@@ -199,6 +203,15 @@ export class Transfers implements DataTransferApi {
     await next?.backup.flushed().catch(() => {});
     yield { ...replaced, isAdopted };
     await this.#untilStarted(service, signal);
+  }
+
+  /** The data folder is the code's HOME, where a file can run code. So a limited person writes only for confined code. */
+  assertMayWrite(service: string): void {
+    if (actingPerson() === undefined) return;
+    this.required(service);
+    const releases = this.options.local.supervisor.deployed.get(service)?.releases ?? [];
+    const isConfined = releases.length > 0 && releases.every((one) => packageManifest(one.package).isConfined);
+    if (!isConfined) throw unconfinedError(service, "replacing its data");
   }
 
   /** Waits while a service with `open_files` starts, so that the user's next command can reach it. */
