@@ -66,10 +66,16 @@ export interface LeasePort extends FleetLeases {
 /** Gives the fleet the agent's deploy checks, and information about locally deployed services. */
 export interface DeployPort {
   /**
-   * Returns the request with the confined form of its package, if a limited person makes it or the service is confined.
-   * Throws PERMISSION_DENIED for what such a release may not have.
+   * Returns the request with the confined form of its package, if a limited person makes it, the service is confined,
+   * or a first release would get such a person's secrets or files. Throws PERMISSION_DENIED for what such a release may not have.
    */
   confine(request: KeepRequest): Promise<KeepRequest>;
+  /** Returns the confined form of an earlier release's package. Fetches the package. Throws like `confine`. */
+  confineEarlier(service: string, sha256: string): Promise<string>;
+  /** Whether the first release of a name would get a limited person's secrets or files. */
+  hasLeftovers(service: string): boolean;
+  /** See `markLeftFiles`. */
+  markLeftFiles(service: string, before: "release" | "removal"): void;
   /** Whether a package has the mark of `confine`. Fetches the package. */
   isConfined(service: string, sha256: string): Promise<boolean>;
   /**
@@ -101,7 +107,10 @@ export interface DeployPort {
     earlier: string,
     present: readonly string[],
   ): Promise<{ package: string; warnings: string[] }>;
-  /** Throws ALREADY_EXISTS if the package claims an HTTP host and path that belong to a service outside `takesFrom`. */
+  /**
+   * Throws ALREADY_EXISTS if the package claims an HTTP host and path that belong to a service outside `takesFrom`, and
+   * PERMISSION_DENIED if a limited person would get a part of somebody else's host.
+   */
   assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void>;
   /** Returns a function that checks scaling rules against the package's code. */
   ruleCheck(service: string, sha256: string): Promise<RuleCheck>;

@@ -63,6 +63,7 @@ import {
   assertMayTakeOver,
   inheritedSettings,
   TRIAL_WAIT_MS_MAX,
+  waitForRollout,
   waitForSecretsRollout,
 } from "./secret_safety_checks.ts";
 import { assertCanary, assertMayOverlap, assertParallel, conditionsBeside } from "./species_checks.ts";
@@ -95,17 +96,22 @@ export class DesiredStateEditor {
 
   /** See `FleetApi.keep`. */
   async keep(given: KeepRequest): Promise<KeepAnswer> {
+    const isLimited = actingPerson() !== undefined;
     const asked = await this.confined(given);
     const { service, package: sha256 } = asked;
     const { fleet, deploys, artifacts } = this.options;
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     const species = await deploys.inspect(asked);
     const check = await deploys.ruleCheck(service, sha256);
+    if (isLimited) await this.#confineRunning(asked, untilMs);
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
       assertReachable(session, service);
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
+      // A limited person may have changed the service, or its waiting secrets, since the first look.
+      if ((await this.confined(asked)).package !== sha256) throw changedMeanwhile(service);
+      if (isLimited) await this.#assertConfined("deploying it", service, liveReleases(changes, service));
       const tried = changes.tried(service, sha256);
       const { env: merged } = await deploys.variablesOf(asked, tried);
       const request = { ...asked, ...merged && { env: merged } };
@@ -123,6 +129,10 @@ export class DesiredStateEditor {
       const release = { service, package: sha256, settings: continued, where: sizing.where };
       const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env: request.env, current });
       warnings.push(...ofNode, ...ofArtifacts);
+      if (current === undefined && await deploys.isConfined(service, sha256)) {
+        deploys.markLeftFiles(service, "release");
+        if (!isLimited) warnings.push(`${service} is confined, because a limited key has left secrets or files for it`);
+      }
       this.#assertStill(session, service, current);
       const code = core.records.table.get("code", service);
       const isSame = current?.package === sha256 && current.settings === settings && core.records.canTravel(code!);
@@ -153,6 +163,34 @@ export class DesiredStateEditor {
     });
   }
 
+  /**
+   * Rolls an admin's release out again, confined, before a limited person's code gets its folder. It runs beside that
+   * code for a moment, and comes back if that code fails.
+   */
+  async #confineRunning(request: KeepRequest, untilMs: number): Promise<void> {
+    const { service } = request;
+    const { fleet, deploys } = this.options;
+    const { changes } = await fleet.opened(`changing ${service}`);
+    if (!(await this.#areConfined(changes, service)).includes(false)) return;
+    await this.check(request);
+    const release = await this.#serialized(service, async (session) => {
+      const { releases: [current], trial } = session.changes.require(service);
+      const [base = current!, ...beside] = runningSpeciesOf(session.changes.proved(service));
+      await this.#assertConfined("deploying it beside its other species", service, beside);
+      const confined = { ...base, package: await deploys.confineEarlier(service, base.package) };
+      if (trial?.package === confined.package) return trial.number;
+      return (await this.#repeat(session, service, [confined, ...beside], undefined)).release;
+    });
+    const change = `release ${release}, which confines the admin's code first,`;
+    const [failure] = await waitForRollout(fleet, service, release, change, untilMs);
+    if (failure !== undefined) throw notStartedError("FAILED_PRECONDITION", `${failure}. Ask an admin`);
+  }
+
+  #areConfined(changes: FleetSession["changes"], service: string): Promise<boolean[]> {
+    const { deploys } = this.options;
+    return Promise.all(liveReleases(changes, service).map((one) => deploys.isConfined(service, one.package)));
+  }
+
   /** See `DeployPort.confine`. */
   confined(request: KeepRequest): Promise<KeepRequest> {
     return this.options.deploys.confine(request);
@@ -178,7 +216,7 @@ export class DesiredStateEditor {
   /**
    * See `FleetApi.rollback`. If `restored` is given, the rollback also applies those settings, and creates no new
    * release if the target's code is already running. With `isExact`, the earlier release gets none of the present
-   * protections.
+   * protections but confinement.
    */
   rollback(
     service: string,
@@ -238,8 +276,11 @@ export class DesiredStateEditor {
   ): Promise<KeepAnswer> {
     const { changes } = session;
     const { deploys } = this.options;
-    const earlier = first!;
     const { releases: [current], size, before, trial } = changes.require(service);
+    // Any release gets the secrets and the files that confined code has left.
+    const earlier = (await this.#areConfined(changes, service)).includes(true)
+      ? { ...first!, package: await deploys.confineEarlier(service, first!.package) }
+      : first!;
     const asked = before?.size ?? size;
     const where = withConditions(
       restored?.where ?? asked.where,
@@ -261,10 +302,6 @@ export class DesiredStateEditor {
     }
     const release = { service, package: earlier.package, settings: earlier.settings, where };
     const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
-    const bringsSecrets = current !== undefined && settings !== earlier.settings;
-    if (bringsSecrets && actingPerson() !== undefined && await deploys.isConfined(service, current.package)) {
-      await this.#assertConfined(`taking its secrets back to release ${earlier.number}`, service, [earlier]);
-    }
     await this.options.deploys.assertHostsFree(service, earlier.package, restored ? "siblings" : []);
     this.#assertStill(session, service, current);
     const code = changes.rollback(service, earlier, settings, beside, conditions);
@@ -503,8 +540,11 @@ export class DesiredStateEditor {
   }
 
   remove(service: string): Promise<void> {
+    const isLimited = actingPerson() !== undefined;
     return this.#serialized(service, async (session) => {
-      await session.commit(service, session.changes.remove(service));
+      const removal = session.changes.remove(service);
+      if (isLimited) this.options.deploys.markLeftFiles(service, "removal");
+      await session.commit(service, removal);
       this.options.artifacts.endWaiting(service);
     });
   }
@@ -512,6 +552,11 @@ export class DesiredStateEditor {
   /** Removes a service whose first deploy is being undone. `saveSecrets` runs first. */
   withdraw(service: string, saveSecrets: () => Promise<void>): Promise<void> {
     return this.#serialized(service, async (session) => {
+      const { deploys } = this.options;
+      const [current] = session.changes.require(service).releases;
+      if (current ? await deploys.isConfined(service, current.package) : deploys.hasLeftovers(service)) {
+        deploys.markLeftFiles(service, "removal");
+      }
       await saveSecrets();
       await session.commit(service, session.changes.remove(service));
     });
@@ -667,6 +712,11 @@ export class DesiredStateEditor {
     const isSame = session.changes.current(service)?.releases[0]?.id === current?.id;
     if (!isSame || session !== this.options.fleet.session) throw changedMeanwhile(service);
   }
+}
+
+/** The releases that run, or that come back if a trial fails. */
+function liveReleases(changes: FleetSession["changes"], service: string): Release[] {
+  return [...changes.current(service)?.releases.slice(0, 1) ?? [], ...runningSpeciesOf(changes.proved(service))];
 }
 
 function changedMeanwhile(service: string): CellError {

@@ -125,3 +125,4 @@ export { ownMachineLabels } from "./local_node_spec.ts";
 export { mergeRecordFiles, pinnedServicesIn } from "./record_file.ts";
 export { sha256OfText } from "./sha256_of_text.ts";
 export type { FleetView } from "./fleet_view.ts";
+export { hasLeftFiles, markLeftFiles } from "./left_files.ts";

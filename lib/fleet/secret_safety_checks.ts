@@ -28,11 +28,22 @@ export async function waitForSecretsRollout(
   const { trial, releases: [, fallback] = [] } = fleet.plan(service) ?? {};
   if (trial === undefined || !await artifacts.changesSecrets(service, trial, fallback)) return [];
   const change = `release ${trial.number}, which changes its secrets,`;
+  return await waitForRollout(fleet, service, trial.number, change, untilMs);
+}
+
+/** Waits until no release rolls out. Returns a warning if `release`, described by `change`, was undone. Throws ABORTED. */
+export async function waitForRollout(
+  fleet: FleetDriver,
+  service: string,
+  release: number,
+  change: string,
+  untilMs: number,
+): Promise<string[]> {
   for (;;) {
     const plan = fleet.session?.changes.current(service);
     if (plan === undefined) return [];
     const { isSettled, service: { isRollingOut, undone } } = fleet.session!.core.report(plan);
-    if (undone?.release === trial.number) return [`${service}: ${change} has failed on ${undone.node} and was undone`];
+    if (undone?.release === release) return [`${service}: ${change} has failed on ${undone.node} and was undone`];
     if (!isRollingOut || isSettled) return [];
     if (performance.now() >= untilMs || fleet.ended.aborted) break;
     await fleet.stepped.after(fleet.stepped.count, fleet.ended, POLL_MS_MAX);

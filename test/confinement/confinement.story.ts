@@ -23,6 +23,7 @@ import {
 } from "../harness/mod.ts";
 import { ip } from "../harness/network_namespaces.ts";
 import { busyboxImage } from "../images/kit/mod.ts";
+import { RawSession } from "../remote/method_walk.ts";
 
 const isSkipped = lacksSsh() || lacksTools("bwrap", "slirp4netns", "busybox", "setpriv") || whyNoLan() !== undefined;
 const PRYING = readFileSync(join(import.meta.dir, "prying_service.ts"), "utf8");
@@ -307,6 +308,58 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     await ok("ann", "deploy shop/old --observe=0s");
     await ok("ann", "rollback old");
     expect(await sh("old", '"$0" call ledger events')).toContain("old is confined to shop");
+  });
+
+  test("hand-over: a failed deploy brings an admin's release back confined, and no data is written before", async () => {
+    write("shop/kept", "vps", '[cell.capsid]\nsandbox = "off"\n[cell.data]\ncopies = 1');
+    await ok("vps", "deploy shop/kept --observe=0s");
+    using session = new RawSession(ssh, "ann");
+    const writes = { pushData: [async function* () {}()], restoreData: [], restoreKey: ['"key"'] };
+    for (const [method, args] of Object.entries(writes)) {
+      const answers = Array.fromAsync(session.agent().stream(method, ["kept", ...args]));
+      expect(await answers.catch(String), method).toContain("is not confined");
+    }
+    const failing = `${PRYING}\nif (process.env["FAILS"]) throw new Error("fails on purpose");`;
+    write("shop/kept", "vps", "[cell.data]\ncopies = 1", failing);
+    expect((await cell("ann", "deploy shop/kept --observe=0s --env FAILS=1")).stderr).toContain("fails on purpose");
+    expect(await sh("kept", '"$0" call ledger events')).toContain("kept is confined to shop");
+  });
+
+  test("hand-over: waiting secrets and left files confine an admin's release, until an admin removes it", async () => {
+    const deployed = async (): Promise<string> => {
+      await ok("vps", "deploy shop/heir --observe=0s");
+      return await sh("heir", '"$0" call ledger events');
+    };
+    write("shop/heir", "vps");
+    await ok("ann", "secret set heir A --new");
+    expect(await deployed()).toContain("heir is confined to shop");
+    await ok("ann", "rm heir --yes");
+    expect(await deployed()).toContain("heir is confined to shop");
+    await ok("vps", "rm heir --yes");
+    expect(await deployed()).toStartWith("ok");
+  });
+
+  test("hand-over: an admin's secret ends a reservation", async () => {
+    using session = new RawSession(ssh, "ann");
+    const agent = session.agent();
+    await agent.call("beginAppStep", ["shop", 0, ["billing"]]);
+    await agent.call("setSecrets", ["invoices", [{ name: "A", value: "1" }]]);
+    await agent.call("setWaitingApp", ["invoices", "shop"]);
+    for (const service of ["billing", "invoices"]) {
+      await ok("vps", `secret set ${service} TOKEN --new`);
+      expect(await agent.call("secrets", [service]).catch(({ code }) => code)).toBe("PERMISSION_DENIED");
+    }
+  });
+
+  test("hand-over: a rollback takes no part of a host that another application has by now", async () => {
+    const site = 'export default { fetch: () => new Response("site") };';
+    for (const host of ["given.test", "own.test"]) {
+      write("shop/stall", "vps", `[cell.http]\nhosts = ["${host}"]\npath = "/login"`, site);
+      await ok("ann", "deploy shop/stall --observe=0s --force");
+    }
+    write("bank/branch", "vps", '[cell.http]\nhosts = ["given.test"]', site);
+    await ok("vps", "deploy bank/branch --observe=0s");
+    expect((await cell("ann", "rollback stall --yes")).stderr).toContain("would take requests");
   });
 
   test("shares its application's cap", async () => {

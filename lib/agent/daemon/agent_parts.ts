@@ -264,6 +264,7 @@ export class AgentParts {
       localServices: () => store.services().map(({ name }) => name),
       localPackage: (service) => store.service(service)?.releases.at(-1)?.package,
       waitingApp: (service) => artifacts.waitingApp(service),
+      hasAdminSecrets: (service) => (artifacts.waitingAuthors(service) ?? "limited") !== "limited",
       hasTraces: (service) =>
         kept.hasData(service) || artifacts.manager.settings.hasWaiting(service) ||
         nameOwners().some((owner) => owner.service === service) ||

@@ -22,6 +22,8 @@ export interface ServiceNamesOptions {
   /** The package of this node's newest release of a service. */
   localPackage(service: string): string | undefined;
   waitingApp(service: string): string | undefined;
+  /** Whether secrets wait for a name on this node, and an admin has changed them last. */
+  hasAdminSecrets(service: string): boolean;
   /** Whether a name has a process in the cluster, or files or waiting secrets on this node. */
   hasTraces(service: string): boolean;
 }
@@ -51,17 +53,21 @@ export class ServiceNames {
   /** Undefined for a built-in service, and for a name that nobody has. */
   identityOf(service: string): ServiceIdentity | undefined {
     if (!isUserName(service)) return undefined;
-    const { fleet: { view }, waitingApp } = this.options;
+    const { fleet: { view }, waitingApp, hasAdminSecrets } = this.options;
     const sha256 = this.#packageOf(service);
     const manifest = sha256 === undefined ? undefined : orElse(() => packageManifest(sha256), undefined);
     if (manifest !== undefined) return { service, app: manifest.app?.name, stage: manifest.stage?.name };
+    const isReleased = sha256 !== undefined || this.#isOwnElsewhere(service);
+    const waiting = isReleased ? undefined : waitingApp(service);
+    // An admin's secrets end every reservation. Only the application that they were set for gets them.
+    if (waiting !== undefined || (!isReleased && hasAdminSecrets(service))) {
+      return { ...identityIn(waiting ?? "", service), stage: stageSuffix(service) };
+    }
     const record = view?.apps().latest(service);
     // A deploy that began while the name was free says nothing about a release that somebody else has made since.
     const proved = record?.isPending && record.release === 0 ? undefined : record?.app;
-    const recorded = sha256 === undefined ? record?.app : proved;
+    const recorded = isReleased ? proved : record?.app;
     if (recorded !== undefined) return identityIn(recorded, service);
-    const waiting = sha256 === undefined ? waitingApp(service) : undefined;
-    if (waiting !== undefined) return { service, app: waiting, stage: stageSuffix(service) };
     const claimed = this.#claimOf(service);
     if (claimed !== undefined || this.isFree(service)) return claimed;
     return { service, app: undefined, stage: view?.plan(service)?.size.isStaged ? stageSuffix(service) : undefined };
@@ -89,12 +95,15 @@ export class ServiceNames {
   #claimOf(service: string): ServiceIdentity | undefined {
     // The owner may have deployed a node's own service since, which has no version.
     const { fleet, localPackage } = this.options;
-    const isOwn = localPackage(service) !== undefined ||
-      fleet.view?.deployedElsewhere().some((one) => one.service === service);
+    const isOwn = localPackage(service) !== undefined || this.#isOwnElsewhere(service);
     if (isOwn && fleet.current(service) === undefined) return undefined;
     const claim = fleet.view?.extensions.read(CLAIM).findLast(({ body }) => body.key === service);
     const [version, app] = new TextDecoder().decode(claim?.body.payload).split(" ");
     return app !== undefined && version === this.#versionOf(service) ? identityIn(app, service) : undefined;
+  }
+
+  #isOwnElsewhere(service: string): boolean {
+    return this.options.fleet.view?.deployedElsewhere().some((one) => one.service === service) === true;
   }
 
   #versionOf(service: string): string {

@@ -293,6 +293,21 @@ describe("settings", () => {
     expect(settings.waitingApp("hello")).toBeUndefined();
   });
 
+  test("an admin's waiting secret ends the application that a limited person has chosen", async () => {
+    const { settings } = ann.manager;
+    const state = () => [settings.waitingAuthors("hello"), settings.waitingApp("hello")];
+    await settings.setWaiting("hello", [{ name: "A", value: "1" }], true);
+    settings.setWaitingApp("hello", "shop");
+    utimesSync(join(ann.folder, "hello.authors"), 0, 0);
+    new EnvelopeStore(ann.folder).prune(new Set());
+    expect(state()).toEqual(["limited", "shop"]);
+    await settings.setWaiting("hello", [{ name: "B", value: "2" }]);
+    expect(state()).toEqual(["mixed", undefined]);
+    settings.dropWaiting("hello");
+    await settings.setWaiting("hello", [{ name: "C", value: "3" }]);
+    expect(state()).toEqual(["admins", undefined]);
+  });
+
   test("retained secrets belong to one stage of one application, and never expire", async () => {
     const { retained } = ann.manager;
     await retained.set("shop", "db", "A", "1");

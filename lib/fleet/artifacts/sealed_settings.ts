@@ -10,7 +10,7 @@ import {
 } from "./secret_envelope_list.ts";
 import type { Fetcher } from "./fetcher.ts";
 import type { SealKey } from "./node_seal_key.ts";
-import { EnvelopeStore } from "./secret_envelope_store.ts";
+import { EnvelopeStore, type WaitingAuthors } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort } from "./cluster_interface.ts";
 import { WITHHELD_KEY_MARK, withMark, withoutMark } from "./withheld_key.ts";
 
@@ -114,8 +114,9 @@ export class SealedSettings {
    * Sets or removes secrets of a service that has no release yet. They are sealed for this node alone, and wait a week for a
    * deploy from here. Calls for one service must not overlap. Throws as `seal`.
    */
-  async setWaiting(service: string, secrets: readonly SecretEdit[]): Promise<void> {
+  async setWaiting(service: string, secrets: readonly SecretEdit[], isLimited = false): Promise<void> {
     const settings = await this.seal({ service, before: undefined, readers: [this.cluster.self()], secrets });
+    this.store.addWaitingAuthor(service, isLimited);
     this.store.setWaiting(service, settings === undefined ? undefined : { settings });
   }
 
@@ -145,6 +146,11 @@ export class SealedSettings {
   /** Whether secrets wait for a service's first release. */
   hasWaiting(service: string): boolean {
     return this.#waitingSettings(service) !== undefined;
+  }
+
+  /** Who has set the secrets that wait for a service; undefined if none wait. */
+  waitingAuthors(service: string): WaitingAuthors | undefined {
+    return this.hasWaiting(service) ? this.store.waitingAuthors(service) : undefined;
   }
 
   /** Records the application of a service's waiting secrets, if it has any. */

@@ -17,6 +17,8 @@ const WAITING_AGE_MS_MAX = 7 * DAY;
 const WAITING_SUFFIX = ".waiting";
 /** The application of waiting settings has a file of its own, because Cell 0.2.0 would misread another field. */
 const APP_SUFFIX = ".app";
+const AUTHORS_SUFFIX = ".authors";
+const SUFFIXES = [WAITING_SUFFIX, APP_SUFFIX, AUTHORS_SUFFIX];
 const FOLDER_MODE = 0o700;
 
 /**
@@ -28,6 +30,9 @@ export interface Waiting {
   /** The id of the release that has used these settings. */
   readonly takenBy?: string | undefined;
 }
+
+/** Who has set waiting secrets: only admins, a limited person last, or an admin after a limited person. */
+export type WaitingAuthors = "admins" | "limited" | "mixed";
 
 /**
  * Stores encrypted settings (envelopes) and their lists in `sealed/`, each in a file named by its hash. A damaged file
@@ -99,7 +104,7 @@ export class EnvelopeStore {
   /** Stores a service's pending settings, or deletes them if `waiting` is undefined. Throws like `replaceFile`. */
   setWaiting(service: string, waiting: Waiting | undefined): void {
     if (waiting === undefined) {
-      for (const suffix of [WAITING_SUFFIX, APP_SUFFIX]) rmSync(join(this.folder, service + suffix), { force: true });
+      for (const suffix of SUFFIXES) rmSync(join(this.folder, service + suffix), { force: true });
     } else this.#write(service + WAITING_SUFFIX, `${waiting.settings} ${waiting.takenBy ?? ""}`.trim());
   }
 
@@ -111,6 +116,20 @@ export class EnvelopeStore {
   /** Records the application of a service's pending settings, until they are deleted. Throws like `replaceFile`. */
   setWaitingApp(service: string, app: string): void {
     this.#write(service + APP_SUFFIX, app);
+  }
+
+  waitingAuthors(service: string): WaitingAuthors {
+    const text = tolerating(["ENOENT"], () => readFileSync(join(this.folder, service + AUTHORS_SUFFIX), "latin1"));
+    return text === undefined ? "admins" : text === "limited" ? text : "mixed";
+  }
+
+  /** Records who is about to change a service's pending settings. Throws like `replaceFile`. */
+  addWaitingAuthor(service: string, isLimited: boolean): void {
+    if (isLimited) return this.#write(service + AUTHORS_SUFFIX, "limited");
+    if (this.waitingAuthors(service) !== "limited") return;
+    // The person has chosen the application, and would read the admin's secret through it.
+    rmSync(join(this.folder, service + APP_SUFFIX), { force: true });
+    this.#write(service + AUTHORS_SUFFIX, "mixed");
   }
 
   /** Keeps a file from being pruned for the next hour. */
@@ -126,7 +145,7 @@ export class EnvelopeStore {
     const names = this.names().filter((name) => !name.endsWith(RETAINED_SUFFIX));
     const waiting = this.waitingServices().flatMap((service) => {
       const settings = this.waiting(service)?.settings;
-      return settings === undefined ? [] : [service + WAITING_SUFFIX, service + APP_SUFFIX, settings];
+      return settings === undefined ? [] : [...SUFFIXES.map((suffix) => service + suffix), settings];
     });
     const needed = new Set(
       names.filter((name) => lists.has(name) || waiting.includes(name)).flatMap((id) => {

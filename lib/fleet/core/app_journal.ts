@@ -32,7 +32,7 @@ export class AppJournal {
       const record = this.latest(service) ?? this.#record(service, false)?.body;
       if (record === undefined) return [];
       const { app, isPending, deploy, step, release, life } = this.#withContinued(record);
-      const isKept = life === this.#lifeOf(service) && this.#isKept(service);
+      const isKept = life === this.lifeOf(service) && this.#isKept(service);
       return [{ service, app, isKept, isPending, deploy, step, releaseBefore: release === 0 ? null : release }];
     });
   }
@@ -143,7 +143,7 @@ export class AppJournal {
 
   #recordsOf(service: string): AppRecord[] {
     return [true, false].flatMap((isPending) => this.#record(service, isPending)?.body ?? [])
-      .filter(({ life }) => life === this.#lifeOf(service));
+      .filter(({ life }) => life === this.lifeOf(service));
   }
 
   /** As `latest`, for a record of this application. Throws ALREADY_EXISTS if the service belongs to another one. */
@@ -168,7 +168,7 @@ export class AppJournal {
     const release = plan?.releases[Number(isOnTrial)]?.number ?? 0;
     const size = (isOnTrial ? plan.before?.size : undefined) ?? plan?.size;
     const sizing = size && release > 0 ? { ...DEFAULT_SIZING, ...deployedSettings(askedOf(size)) } : undefined;
-    const life = this.#lifeOf(service);
+    const life = this.lifeOf(service);
     return { kind: "app", service, app, isPending: true, life, deploy: 0, step: 0, release, sizing };
   }
 
@@ -176,7 +176,7 @@ export class AppJournal {
    * Returns the number that distinguishes this service from removed services of the same name (see `lifeOf`). For a
    * node's own service, returns the number that its first release will get.
    */
-  #lifeOf(service: string): number {
+  lifeOf(service: string): number {
     const code = this.core.records.table.get("code", service)?.body;
     return code === undefined ? 0 : code.phase === "removed" ? code.generation : lifeOf(code);
   }

@@ -4,9 +4,18 @@
  */
 import { notStartedError } from "../../../base/mod.ts";
 import { type SiteClaim, siteText } from "../../../fleet/mod.ts";
-import { claimedHosts, derivePackage, packageManifest, programSettings, roleOf } from "../../../package/mod.ts";
-import type { Person } from "../../../service/people/mod.ts";
+import { CAPSID_DEFAULTS } from "../../../host/sandbox/mod.ts";
+import {
+  claimedHosts,
+  derivePackage,
+  packageManifest,
+  programSettings,
+  roleOf,
+  withProtections,
+} from "../../../package/mod.ts";
+import { actingPerson, type Person } from "../../../service/people/mod.ts";
 import { assertConfinable } from "../../process/mod.ts";
+import type { FleetArtifacts } from "./fleet_artifacts.ts";
 
 /** Stores the confined form of a package, and returns its hash. Throws like `assertConfinable`. */
 export async function confinedPackage(sha256: string): Promise<string> {
@@ -14,6 +23,21 @@ export async function confinedPackage(sha256: string): Promise<string> {
   const manifest = packageManifest(sha256);
   assertConfinable(manifest);
   return manifest.isConfined ? sha256 : await derivePackage(sha256, { ...manifest, isConfined: true });
+}
+
+/** Like `confinedPackage`, for an earlier release of an admin. It loses a weaker sandbox and the machine's paths. */
+export async function confinedEarlierPackage(sha256: string): Promise<string> {
+  const earlier = packageManifest(sha256);
+  if (earlier.isConfined) return sha256;
+  const { manifest } = withProtections(earlier, { ...earlier, capsid: CAPSID_DEFAULTS, isConfined: true });
+  assertConfinable(manifest);
+  return await derivePackage(sha256, manifest);
+}
+
+/** Throws PERMISSION_DENIED if an admin's secrets have ended the caller's claim while the call was under way. */
+export function assertOwnWaiting(artifacts: Pick<FleetArtifacts, "waitingAuthors">, service: string): void {
+  if ((artifacts.waitingAuthors(service) ?? "limited") === "limited" || actingPerson()?.owns(service) !== false) return;
+  throw notStartedError("PERMISSION_DENIED", `changing ${service}: an admin has set secrets for this name`);
 }
 
 /**

@@ -1,8 +1,16 @@
 import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../../service/agent_api/mod.ts";
-import { CellError, counted, programsIn } from "../../../base/mod.ts";
+import { CellError, counted, orElse, programsIn } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
-import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../../fleet/mod.ts";
+import {
+  type DeployPort,
+  type Fleet,
+  hasLeftFiles,
+  markLeftFiles,
+  type Release,
+  type ReleaseArtifacts,
+  type RuleCheck,
+} from "../../../fleet/mod.ts";
 import { assertServiceName, assertUserServiceName } from "../../../host/home/mod.ts";
 import {
   assertDatabasesArrive,
@@ -39,7 +47,7 @@ import type { ServiceFiles } from "./service_files.ts";
 import { assertRulesFit } from "../../autoscaler/mod.ts";
 import type { StoredRelease } from "../../../state/mod.ts";
 import { actingPerson } from "../../../service/people/mod.ts";
-import { assertOwnHosts, confinedPackage } from "./confine_release.ts";
+import { assertOwnHosts, assertOwnWaiting, confinedEarlierPackage, confinedPackage } from "./confine_release.ts";
 
 /** Validates a deploy to the cluster with the same checks as a deploy to this node. */
 export class DeployChecks implements DeployPort {
@@ -47,7 +55,7 @@ export class DeployChecks implements DeployPort {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly fleet: Fleet,
-    private readonly artifacts: Pick<FleetArtifacts, "manager">,
+    private readonly artifacts: Pick<FleetArtifacts, "manager" | "waitingAuthors">,
     private readonly files: ServiceFiles,
   ) {
     cluster.answer({
@@ -64,9 +72,27 @@ export class DeployChecks implements DeployPort {
     const person = actingPerson();
     const current = await this.fleet.isKept(service) ? this.fleet.current(service) : undefined;
     // An admin's release inherits the variables and files that a person has left, so it inherits the mark too.
-    if (person === undefined && !(current && await this.isConfined(service, current.package))) return request;
-    if (person !== undefined) assertOwnHosts(person, sha256, await this.local.sites.allClaims());
+    const inherits = current ? await this.isConfined(service, current.package) : this.hasLeftovers(service);
+    if (person === undefined && !inherits) return request;
+    if (current === undefined) assertOwnWaiting(this.artifacts, service);
     return { ...request, package: await confinedPackage(sha256) };
+  }
+
+  hasLeftovers(service: string): boolean {
+    const { view } = this.fleet;
+    const own = this.#activeHere(service);
+    return (this.artifacts.waitingAuthors(service) ?? "admins") !== "admins" ||
+      (own !== undefined && orElse(() => packageManifest(own.package), undefined)?.isConfined === true) ||
+      (view !== undefined && hasLeftFiles(view, service));
+  }
+
+  async confineEarlier(service: string, sha256: string): Promise<string> {
+    await this.#manifestOf(service, sha256);
+    return await confinedEarlierPackage(sha256);
+  }
+
+  markLeftFiles(service: string, before: "release" | "removal"): void {
+    markLeftFiles(this.fleet.view!, service, before);
   }
 
   async isConfined(service: string, sha256: string): Promise<boolean> {
@@ -164,8 +190,10 @@ export class DeployChecks implements DeployPort {
     return await protectedPackage(earlier, present);
   }
 
-  assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void> {
-    return this.local.sites.assertFree(service, sha256, undefined, takesFrom);
+  async assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void> {
+    const person = actingPerson();
+    if (person !== undefined) assertOwnHosts(person, sha256, await this.local.sites.allClaims());
+    await this.local.sites.assertFree(service, sha256, undefined, takesFrom);
   }
 
   /**

@@ -81,6 +81,11 @@ export class FleetArtifacts implements ArtifactsPort {
     return this.#manager ??= this.#createManager();
   }
 
+  /** See `SealedSettings.waitingAuthors`. Every deploy asks, so this creates no key. */
+  waitingAuthors(service: string): ReturnType<ArtifactManager["settings"]["waitingAuthors"]> {
+    return existsSync(sealedFolder()) ? this.manager.settings.waitingAuthors(service) : undefined;
+  }
+
   /** The application whose secrets wait for a service. Every deploy asks, so this creates no key. */
   waitingApp(service: string): string | undefined {
     return existsSync(sealedFolder()) ? this.manager.settings.waitingApp(service) : undefined;

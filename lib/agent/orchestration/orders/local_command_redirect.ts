@@ -63,7 +63,7 @@ export class LocalCommandRedirect
       const { service, release, action, species } = await editor.keep(request);
       return { service, release, action, species };
     }
-    return await node.deploy(request).finally(() => {
+    return await node.deploy(await editor.confined(request)).finally(() => {
       fleet.requestReconcile(request.service);
       onOwnService();
     });

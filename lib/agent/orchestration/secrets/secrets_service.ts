@@ -6,6 +6,9 @@ import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { packageManifest, programSettings } from "../../../package/mod.ts";
 import { changeSecrets, type LocalServices, missingSecrets, type SecretValues } from "../../services/mod.ts";
 import type { ReleaseCode } from "../../../state/mod.ts";
+import { unconfinedError } from "../../../service/mod.ts";
+import { actingPerson } from "../../../service/people/mod.ts";
+import { assertOwnWaiting } from "../orders/confine_release.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { deployedByHand } from "../orders/takeover.ts";
 
@@ -25,7 +28,8 @@ export class SecretsService implements SecretsApi {
 
   async setSecrets(service: string, settings: SecretSetting[]): Promise<KeepAnswer | null> {
     assertUserServiceName(service);
-    const { local, parts: { fleet, artifacts } } = this;
+    const { local, parts: { fleet } } = this;
+    const isLimited = actingPerson() !== undefined;
     const secrets = settings.map(({ name, value }) => ({ name, value: value ?? undefined }));
     if (secrets.length === 0 || new Set(secrets.map(({ name }) => name)).size < secrets.length) {
       throw new CellError(
@@ -34,12 +38,13 @@ export class SecretsService implements SecretsApi {
       );
     }
     if (await deployedByHand(local, fleet, service) !== undefined) {
+      if (isLimited) throw unconfinedError(service, "changing its secrets");
       const answer = await changeSecrets(local, service, secrets);
       return await this.#warned(answer, secrets, local.supervisor.deployed.get(service)?.releases.at(-1));
     }
     const keepsNothing = await fleet.informed() === undefined && local.store.service(service) === undefined;
-    if (!keepsNothing) return await this.#amend(service, secrets);
-    await local.withLock(service, () => artifacts.manager.settings.setWaiting(service, secrets));
+    if (!keepsNothing) return await this.#amend(service, secrets, isLimited);
+    await local.withLock(service, () => this.#setAside(service, secrets, isLimited));
     return null;
   }
 
@@ -81,7 +86,7 @@ export class SecretsService implements SecretsApi {
    * Changes the secrets of a service that the cluster manages. If the service has no release yet, stores them for its
    * first release.
    */
-  async #amend(service: string, secrets: SecretValues): Promise<KeepAnswer | null> {
+  async #amend(service: string, secrets: SecretValues, isLimited: boolean): Promise<KeepAnswer | null> {
     const { fleet, editor, artifacts } = this.parts;
     await fleet.opened(`changing a secret of ${service}`);
     const answer = await editor.amend(
@@ -89,7 +94,7 @@ export class SecretsService implements SecretsApi {
       secrets.map(({ name }) => name),
       (current, atMs) =>
         artifacts.change(current, { before: current, secrets: secrets.map((one) => ({ ...one, atMs })) }),
-      () => artifacts.manager.settings.setWaiting(service, secrets),
+      () => this.#setAside(service, secrets, isLimited),
     );
     const current = fleet.current(service);
     if (answer === null || current === undefined || secrets.every(({ value }) => value !== undefined)) return answer;
@@ -97,6 +102,11 @@ export class SecretsService implements SecretsApi {
     const download = artifacts.obtain({ ...current, settings: undefined }, { trustsStored: true });
     await answerWithin(download.catch(() => {}), DOWNLOAD_MS_MAX);
     return await this.#warned(answer, secrets, { ...current, env: {}, marks: { sealed: current.settings } });
+  }
+
+  async #setAside(service: string, secrets: SecretValues, isLimited: boolean): Promise<void> {
+    assertOwnWaiting(this.parts.artifacts, service);
+    await this.parts.artifacts.manager.settings.setWaiting(service, secrets, isLimited);
   }
 
   /** Adds a warning for each of the `changed` secrets that the new release requires and now lacks. */
