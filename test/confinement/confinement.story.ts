@@ -305,12 +305,12 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
       expect((await cell("ann", line)).stderr).toContain("is not confined");
     }
     write("shop/old", "vps");
-    await ok("ann", "deploy shop/old --observe=0s");
+    await ok("ann", "deploy shop/old --observe=0s --env B=1");
     await ok("ann", "rollback old");
     expect(await sh("old", '"$0" call ledger events')).toContain("old is confined to shop");
   });
 
-  test("hand-over: a failed deploy brings an admin's release back confined, and no data is written before", async () => {
+  test("a failed deploy brings an admin's release back confined, and no data is written before", async () => {
     write("shop/kept", "vps", '[cell.capsid]\nsandbox = "off"\n[cell.data]\ncopies = 1');
     await ok("vps", "deploy shop/kept --observe=0s");
     using session = new RawSession(ssh, "ann");
@@ -325,7 +325,7 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     expect(await sh("kept", '"$0" call ledger events')).toContain("kept is confined to shop");
   });
 
-  test("hand-over: waiting secrets and left files confine an admin's release, until an admin removes it", async () => {
+  test("waiting secrets and left files confine an admin's release, until an admin removes it", async () => {
     const deployed = async (): Promise<string> => {
       await ok("vps", "deploy shop/heir --observe=0s");
       return await sh("heir", '"$0" call ledger events');
@@ -339,7 +339,7 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     expect(await deployed()).toStartWith("ok");
   });
 
-  test("hand-over: an admin's secret ends a reservation", async () => {
+  test("an admin's secret ends a reservation", async () => {
     using session = new RawSession(ssh, "ann");
     const agent = session.agent();
     await agent.call("beginAppStep", ["shop", 0, ["billing"]]);
@@ -351,7 +351,7 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     }
   });
 
-  test("hand-over: a rollback takes no part of a host that another application has by now", async () => {
+  test("a rollback takes no part of a host that another application has by now", async () => {
     const site = 'export default { fetch: () => new Response("site") };';
     for (const host of ["given.test", "own.test"]) {
       write("shop/stall", "vps", `[cell.http]\nhosts = ["${host}"]\npath = "/login"`, site);
