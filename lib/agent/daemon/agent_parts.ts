@@ -239,7 +239,10 @@ export class AgentParts {
       new ClusterService(cluster, local),
       new ServiceTrustService(supervisor, cluster, settings.id),
       new SyncService(supervisor, (service, fence) => supervisor.syncs.track(service, leases.sync(service, fence))),
-      new ExecService(supervisor.tasks, supervisor.deployed, log),
+      new ExecService(supervisor.tasks, supervisor.deployed, log, (service) => {
+        const plan = fleet.view?.plan(service);
+        return plan?.trial && plan.releases[1]?.package;
+      }),
       this.runs,
       new RunsService({
         supervisor,

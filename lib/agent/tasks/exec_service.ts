@@ -1,4 +1,4 @@
-import { CellError, counted, holdsWithin, KIB, SECOND } from "../../base/mod.ts";
+import { CellError, counted, holdsWithin, KIB, orElse, SECOND } from "../../base/mod.ts";
 import { packageManifest, roleOf } from "../../package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { ExecApi, ExecControl, ExecEvent, ExecRequest } from "../../service/agent_api/mod.ts";
@@ -24,6 +24,8 @@ export class ExecService implements ExecApi {
     private readonly tasks: Tasks,
     private readonly deployed: DeployedServices,
     private readonly log: (line: string) => void,
+    /** The package that comes back if the service's roll-out fails; undefined if none is under way. */
+    private readonly fallbackOf: (service: string) => string | undefined,
   ) {}
 
   exec(request: ExecRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void> {
@@ -57,7 +59,10 @@ export class ExecService implements ExecApi {
     for (let wait; (wait = this.tasks.startWait(service, this.#releaseOf(service))) !== undefined;) await wait;
     gone.throwIfAborted();
     const release = this.#releaseOf(service);
-    if (isLimited && !packageManifest(release.package).isConfined) throw unconfinedError(service, "a command");
+    // The release that comes back if a roll-out fails would get the files that the command has written.
+    if (isLimited && ![release.package, this.fallbackOf(service) ?? release.package].every(isConfined)) {
+      throw unconfinedError(service, "a command");
+    }
     const asked = { command, terminal, isInside, isBeforeRelease: false };
     const started = outsideCalls(() => this.tasks.start(service, release, asked));
     await using task = started.task;
@@ -91,6 +96,10 @@ export class ExecService implements ExecApi {
     if (roleOf(release.package) === undefined) return release;
     throw new CellError("FAILED_PRECONDITION", `${service} is a part of Cell, and runs no commands`);
   }
+}
+
+function isConfined(sha256: string): boolean {
+  return orElse(() => packageManifest(sha256).isConfined === true, false);
 }
 
 async function whyKilled({ task: { id, instance }, hasLease }: StartedTask): Promise<string> {
