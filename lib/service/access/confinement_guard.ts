@@ -2,7 +2,7 @@
  * Keeps confined code, which a limited person has deployed, out of the services of other realms (`realmOf`). The callee
  * checks, because the caller's process is that person's. The kernel names a local caller, and a certificate any other.
  */
-import { type CellError, notStartedError } from "../../base/mod.ts";
+import { type CellError, notStartedError, stageSuffix } from "../../base/mod.ts";
 import { hasConfined, NUCLEUS, recordedConfinement } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import type { AccessList } from "./access_list.ts";
@@ -30,8 +30,9 @@ export function confinementOf(peer: Peer | undefined, called: string): string | 
  * chooses the names of new services.
  */
 export function sharesWith({ names, prefixes, foreignCallers }: AccessList, service: string): boolean {
-  return names.has(service) || foreignCallers.has(service) ||
-    prefixes.some((prefix) => prefix.includes("--") && service.startsWith(prefix));
+  if (names.has(service) || foreignCallers.has(service)) return true;
+  const stage = stageSuffix(service);
+  return stage !== undefined && prefixes.some((prefix) => prefix + stage === service);
 }
 
 /** The error for a confined caller, unless `service` is of its realm, shares itself with it, or is open to anyone. */
