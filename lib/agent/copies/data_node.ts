@@ -43,6 +43,7 @@ import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
 import { KeyTransfers } from "./key_transfers.ts";
 import { Transfers } from "./transfers.ts";
 import { UncopiedFolders } from "./uncopied_folders.ts";
+import { settingsAfter } from "./settings_after.ts";
 
 /** How soon a new folder gets its backup. */
 const REVIEW_MS = 3 * SECOND;
@@ -348,7 +349,7 @@ export class DataNode implements DataApi {
     return () => {
       const sha256 = this.options.local.supervisor.deployed.get(service)?.releases.at(-1)?.package;
       if (sha256 !== undefined && sha256 !== read.sha256) {
-        read = orElse(() => ({ sha256, settings: dataSettings(packageManifest(sha256)) ?? read.settings }), read);
+        read = orElse(() => ({ sha256, settings: settingsAfter(read.settings, packageManifest(sha256)) }), read);
       }
       if (read.settings !== undefined || read.sha256 === undefined) return read.settings;
       // A release that cannot be read may have the table. An owner needs settings all the same.

@@ -15,6 +15,7 @@ const PLAIN: PackageManifest = {
   files: {},
 };
 const IMAGE = { "cell.image": "nginx" };
+const IN_BUCKET = { "cell.data": true, "cell.data.backup": "s3://bucket/web" };
 
 test("only a node that knows confinement is a candidate for a confined release", () => {
   expect(conditionsOfPackage(PLAIN)).not.toContain(conditionFor("0.5.0"));
@@ -24,14 +25,16 @@ test("only a node that knows confinement is a candidate for a confined release",
 test.each<[Partial<PackageManifest>, string]>([
   [{ settings: { ...IMAGE, "cell.mounts": { "/photos": "{host:/srv/photos}" } } }, "a folder or device"],
   [{ settings: { ...IMAGE, "cell.devices": ["/dev/dri"] } }, "a folder or device"],
-  [{ settings: { "cell.data": true, "cell.data.backup": "/srv/backup" } }, "a backup in a folder"],
+  [{ settings: { "cell.data": true, "cell.data.backup": "/srv/backup" } }, "a backup of its own"],
+  [{ settings: IN_BUCKET }, "a backup of its own"],
+  [{ settings: IN_BUCKET, generatedSecrets: ["STRIPE_KEY"] }, "a backup of its own"],
   [{ isPublic: true }, "public = true"],
   [{ app: { name: "cell-stage", prefixed: [] } }, "Cell's own keys"],
 ])("a confined package cannot have %j", (fields, why) => {
   expect(() => assertConfinable({ ...PLAIN, format: 3, ...fields })).toThrow(why);
 });
 
-test("a confined package may have an image, and a backup in a bucket", () => {
-  const settings = { ...IMAGE, "cell.data": true, "cell.data.backup": "s3://bucket/web" };
+test("a confined package may have an image, and data", () => {
+  const settings = { ...IMAGE, "cell.data": true };
   expect(() => assertConfinable({ ...PLAIN, format: 3, settings })).not.toThrow();
 });

@@ -5,12 +5,12 @@ import { dataSettings, type PackageManifest, programSettings } from "../../packa
 export function assertConfinable(manifest: PackageManifest): void {
   const { service, app, capsid, isPublic } = manifest;
   const { image } = programSettings(manifest);
-  const places = [dataSettings(manifest)?.backup ?? []].flat();
   const asked = Object.entries({
     [`sandbox = "${capsid?.sandbox}"`]: capsid?.sandbox === "off" || capsid?.sandbox === "landlock",
     "a path of the machine": capsid !== undefined && capsid.read.length + capsid.write.length > 0,
     "a folder or device of the machine": image !== undefined && hostPathsOf(image).length > 0,
-    "a backup in a folder of the machine": places.some((place) => !place.startsWith("s3://")),
+    // The agent writes a backup, with secrets of other services. Its S3 client follows redirects to any address.
+    "a backup of its own": dataSettings(manifest)?.backup !== undefined,
     "public = true": isPublic,
     // An application's keys in the store begin with its name.
     "the name of Cell's own keys": ["cell/", STAGE_KEYS].includes(`${app?.name ?? service}/`),

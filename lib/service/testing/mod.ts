@@ -7,3 +7,4 @@ export { type InstanceProcess, InstanceProcesses } from "./instance_process.ts";
 export { TestHome } from "./test_home.ts";
 export { CellRunLauncher } from "./cell_run_launcher.ts";
 export { schemaOf, serveHandlers, serveInstance, type TestMethods } from "./serve_handlers.ts";
+export { asLimitedPerson } from "./as_limited_person.ts";

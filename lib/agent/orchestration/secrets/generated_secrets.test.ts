@@ -2,12 +2,13 @@ import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { buildPackage } from "../../../package/mod.ts";
-import { TestHome } from "../../../service/testing/mod.ts";
+import { asLimitedPerson, TestHome } from "../../../service/testing/mod.ts";
 import type { ReleaseCode } from "../../../state/mod.ts";
 import { FORMAT_8_CONDITION, machineLabels } from "../../../base/mod.ts";
 import { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { workerVariables } from "../orders/worker_variables.ts";
 import { BackedUpSecrets } from "./backed_up_secrets.ts";
+import { GeneratedSecretsService } from "./generated_secrets_service.ts";
 
 /** Returns a release of a service with a backup, in an application with these generated secrets. */
 async function database(place: TestHome, generatedSecrets: string[], backup = "backup"): Promise<ReleaseCode> {
@@ -136,4 +137,22 @@ test("a backup names the generated secrets that its node cannot read", async () 
   const secrets = new BackedUpSecrets("db", Object({ supervisor: { deployed } }), Object(parts), () => {});
   expect(Object.fromEntries(await secrets.current())).toEqual({ PASSWORD: "1" });
   expect(secrets.unreadable).toEqual(["SESSION"]);
+});
+
+test("the agent asks the endpoint of a backup for an admin, and not for a limited person", async () => {
+  let requests = 0;
+  await using storage = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch: () => (requests++, new Response("<Error><Code>AccessDenied</Code></Error>", { status: 403 })),
+  });
+  const local = { supervisor: { deployed: new Map() }, store: { service() {} } };
+  const fleet = { isKept: () => true, current: () => ({}) };
+  const parts = { fleet, artifacts: { manager: { settings: { valuesOf: () => new Map() } } } };
+  const secrets = new GeneratedSecretsService(Object(local), Object(parts), Object({}));
+  const env = { S3_ENDPOINT: storage.url.origin, S3_ACCESS_KEY_ID: "id", S3_SECRET_ACCESS_KEY: "key" };
+  const find = async (): Promise<string | undefined> =>
+    (await secrets.findSecrets([{ service: "db", names: [], env, backup: "s3://bucket/db" }])).backups[0]?.problem;
+  expect([await asLimitedPerson("db", find), requests]).toEqual([expect.stringContaining("only an admin"), 0]);
+  expect(await find()).toContain("AccessDenied");
 });

@@ -13,6 +13,7 @@ import type {
   SecretsApi,
   SecretsBackup,
 } from "../../../service/agent_api/mod.ts";
+import { actingPerson } from "../../../service/people/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import { deployedByHand } from "../orders/takeover.ts";
 import type { SecretsParts } from "./secrets_service.ts";
@@ -24,6 +25,9 @@ const DOWNLOAD_MS_MAX = 3 * SECOND;
 type Values = ReadonlyMap<string, string | undefined>;
 
 type ReadBackup = Pick<SecretsBackup, "state" | "problem"> & { readonly values?: Values };
+
+/** The caller chooses the endpoint, so the agent would connect to addresses that are closed to a limited person. */
+const ADMINS_ONLY: ReadBackup = { state: "unreadable", problem: "only an admin may read a backup for its secrets" };
 
 /** Answers the agent's methods for generated secrets. The planner of a deploy decides whether one may be made. */
 export class GeneratedSecretsService implements GeneratedSecretsApi {
@@ -124,6 +128,7 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
   async #read(
     { service, names, env, backup }: SecretHolder,
   ): Promise<{ service: string; listed: Values; backup?: ReadBackup }> {
+    const isLimited = actingPerson() !== undefined;
     assertUserServiceName(service);
     if (names.some((name) => name.startsWith("CELL_"))) {
       throw new CellError("INVALID_ARGUMENT", "the name of a generated secret cannot begin with CELL_");
@@ -136,6 +141,7 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
     const values = [...Object.entries(env), ...secrets];
     const listed = new Map(values.filter(([name]) => names.includes(name)));
     if (backup === null) return { service, listed };
+    if (isLimited) return { service, listed, backup: ADMINS_ONLY };
     const late = (): ReadBackup => ({ state: "unreadable", problem: "the storage does not answer" });
     return { service, listed, backup: await answerWithin(readBackup(backup, new Map(values)), BACKUP_MS_MAX, late) };
   }
