@@ -8,6 +8,8 @@ import { packageManifest, packagePath } from "./store/mod.ts";
 /** An image that a release has pinned. */
 export interface ReleaseImage extends ImageRequest {
   readonly digest: string;
+  /** Whether a limited person may have chosen its registry. */
+  readonly isConfined?: boolean | undefined;
 }
 
 const REMEMBERED_PACKAGES_MAX = 2000;
@@ -23,7 +25,8 @@ export function imagesOf(sha256: string): readonly ReleaseImage[] | undefined {
 
 function readImages(sha256: string): ReleaseImage[] {
   const manifest = packageManifest(sha256);
-  return imagesOfPackage(manifest).map(({ reference, digest }) => ({ service: manifest.service, reference, digest }));
+  const { service, isConfined } = manifest;
+  return imagesOfPackage(manifest).map(({ reference, digest }) => ({ service, reference, digest, isConfined }));
 }
 
 /** Returns the digests of the images of these packages, and the folders of the packages that are here but unreadable. */

@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import type { Variables } from "../../fleet/artifacts/mod.ts";
 import { bundlesFolder, type Claim, home, keysDirectory, nameOwners, type NodeSettings } from "../../host/home/mod.ts";
+import { closedNetworks } from "../../host/sandbox/mod.ts";
 import { KEPT_FOLDER_VARIABLE } from "../../image/container/mod.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
@@ -140,6 +141,7 @@ export class AgentParts {
     return new NodeImages({
       command: this.options.imageCommand,
       peers: () => peerSources(this.cluster),
+      closedNetworks: () => closedNetworks(this.cluster.overview.hosts()),
       secretOf: (service, name) => this.kept.secretOf(service, name),
       limiter: () => this.services.supervisor.sandboxes?.limiter,
       makeRoom: (isShort) => this.services.makeRoom(undefined, isShort),

@@ -16,6 +16,7 @@ test("all layers stay while a kept package is unreadable, but not for one that o
   const images = new NodeImages({
     command: undefined,
     peers: () => [],
+    closedNetworks: () => [],
     limiter: () => undefined,
     secretOf: () => Promise.resolve(undefined),
     makeRoom: () => Promise.resolve(),

@@ -16,6 +16,8 @@ export interface NodeImagesOptions extends NodeBuildsOptions {
   /** See `AgentOptions.imageCommand`. */
   readonly command: readonly string[] | undefined;
   peers(): readonly BlobSource[];
+  /** See `closedNetworks`. */
+  closedNetworks(): readonly string[];
 }
 
 /** The pause after `failures` failed pulls in a row. */
@@ -58,15 +60,21 @@ export class NodeImages {
     return this.#progress.get(digest);
   }
 
+  /** The networks from which nothing is fetched for an image; undefined unless it is confined. */
+  closedFor({ isConfined }: Pick<ReleaseImage, "isConfined">): readonly string[] | undefined {
+    return isConfined ? this.options.closedNetworks() : undefined;
+  }
+
   /** See `ImagesApi.resolveImage`. */
-  async resolve(request: ImageRequest): Promise<ImageSummary> {
+  async resolve(request: Omit<ReleaseImage, "digest">): Promise<ImageSummary> {
     const { reference } = request;
     if (registryOf(reference) === undefined) {
       throw new CellError("INVALID_ARGUMENT", `resolving ${reference}: an agent reads no local image for a caller`);
     }
     const { resolveImage } = await import("../../image/pull/mod.ts");
     const credentials = await this.#credentialsOf(request);
-    const options = { folder: home(), credentials, peers: this.options.peers(), signal: this.#closed.signal };
+    const closed = this.closedFor(request);
+    const options = { folder: home(), credentials, closed, peers: this.options.peers(), signal: this.#closed.signal };
     try {
       return summaryOf(await this.#withRoom(() => resolveImage(reference, options)));
     } catch (error) {
@@ -155,6 +163,7 @@ export class NodeImages {
       digest,
       reference,
       credentials,
+      closed: this.closedFor(image),
       peers: peers(),
       ...command && { command },
       onProgress,

@@ -225,7 +225,7 @@ export class FleetWiring {
       new AppsService(local, cluster, this),
       new SecretsService(local, this),
       new GeneratedSecretsService(local, this, new SecretsService(local, this)),
-      new ImagesService(this.options.images, this.images, fleet, () => cluster.overview.hosts()),
+      new ImagesService(this.options.images, this.images, fleet),
       new PreviewService(local, node, this),
     ];
   }

@@ -19,7 +19,7 @@ import { runJobInChild } from "./pull_child.ts";
 import { type PullJob, registryOf, runJob } from "./pull_job.ts";
 
 /** The options of `pullImage`. */
-export interface PullOptions extends Pick<PullJob, "digest" | "reference" | "credentials"> {
+export interface PullOptions extends Pick<PullJob, "digest" | "reference" | "credentials" | "closed"> {
   /** The sources to ask before the registry. @default none */
   readonly peers?: readonly BlobSource[];
   /** The command `cell __image`. Without it this process unpacks, which blocks its event loop. */

@@ -26,6 +26,8 @@ export interface PullJob {
   readonly reference: string;
   /** The login for the registry: "user:password". */
   readonly credentials?: string | undefined;
+  /** For confined code: the result of `closedNetworks`. Only servers on the internet are asked then. */
+  readonly closed?: readonly string[] | undefined;
   readonly platforms: readonly Platform[];
   /** Whether the layers are unpacked too. */
   readonly needsRoot: boolean;
@@ -34,7 +36,7 @@ export interface PullJob {
 /** The registry of a job; undefined for a local image. */
 export function registryOf(job: PullJob): ImageSource | undefined {
   const reference = parseImageReference(job.reference);
-  return reference.kind === "registry" ? openRegistry(reference, job.credentials) : undefined;
+  return reference.kind === "registry" ? openRegistry(reference, job.credentials, job.closed) : undefined;
 }
 
 /** Does a job in this process. The blobs that the store lacks come from the registry. */

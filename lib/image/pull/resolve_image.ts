@@ -12,6 +12,8 @@ export interface ResolveOptions {
   readonly folder: string;
   /** The login for the registry: "user:password". */
   readonly credentials?: string | undefined;
+  /** See `PullJob.closed`. */
+  readonly closed?: readonly string[] | undefined;
   /** The other nodes, which are asked first for the documents of an image that is named by its digest. @default [] */
   readonly peers?: readonly BlobSource[];
   readonly signal?: AbortSignal | undefined;
@@ -22,13 +24,13 @@ export interface ResolveOptions {
  * could get them later. Throws UNAUTHENTICATED if the registry wants a login or another one.
  */
 export async function resolveImage(text: string, options: ResolveOptions): Promise<Image> {
-  const { folder, credentials, peers = [], signal } = options;
+  const { folder, credentials, closed, peers = [], signal } = options;
   const reference = parseImageReference(text);
   assert(reference.kind !== "dockerfile", "a Dockerfile is built, not resolved");
   try {
     using _store = await holdStore(signal);
     const origin = reference.kind === "registry"
-      ? openRegistry(reference, credentials)
+      ? openRegistry(reference, credentials, closed)
       : await openLocalImage(reference, folder);
     // A registry may have deleted an image since its tag has moved.
     const sources = { origin, ...reference.kind === "registry" && reference.digest !== undefined && { peers } };

@@ -9,9 +9,13 @@ const ACCEPT = { manifests: [...MANIFEST_TYPES, "*/*"].join(", "), blobs: "*/*" 
 /** A blob store or a proxy may answer a range with these statuses, and still serve the whole blob. */
 const RANGE_REFUSALS = [400, 403, 501];
 
-/** An image in a registry. `credentials` are "user:password". It sends no request yet. */
-export function openRegistry(reference: RegistryReference, credentials: string | undefined): ImageSource {
-  const session = new RegistrySession(reference, credentials);
+/** An image in a registry. It takes the arguments of `RegistrySession`, and sends no request yet. */
+export function openRegistry(
+  reference: RegistryReference,
+  credentials: string | undefined,
+  closed?: readonly string[],
+): ImageSource {
+  const session = new RegistrySession(reference, credentials, closed);
   const source = (kind: keyof typeof ACCEPT): BlobSource => ({
     name: "the registry",
     async *read(digest, offset, signal): AsyncGenerator<Uint8Array> {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { backoffMs, CellError, errorCode, MS, parseRetryAfterMs, SECOND, toCellError } from "../../base/mod.ts";
+import { assertOnInternet } from "./closed_hosts.ts";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 const REDIRECTS_MAX = 10;
@@ -16,6 +17,8 @@ export interface RegistryRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** The header `Authorization` for each origin that gets one. */
   readonly authorizations?: ReadonlyMap<string, string | undefined>;
+  /** See `assertOnInternet`. @default every address may be asked */
+  readonly closed?: readonly string[] | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -38,6 +41,7 @@ export function referredUrl(location: string, from: URL): URL {
 /** Sends a request, follows redirects and retries. Returns the last response, of any status. Throws UNAVAILABLE without one. */
 export async function send(first: URL, request: RegistryRequest): Promise<Response> {
   for (let url = first, redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+    if (request.closed !== undefined) await assertOnInternet(url, request.closed);
     const response = await sendWithRetries(url, request);
     const location = response.headers.get("location");
     if (!REDIRECTS.includes(response.status) || location === null) return response;

@@ -13,8 +13,12 @@ export class RegistrySession {
   readonly #authorizations = new Map<string, string | undefined>();
   #speaksPlainHttp = false;
 
-  /** `credentials` are "user:password". */
-  constructor(private readonly reference: RegistryReference, credentials: string | undefined) {
+  /** `credentials` are "user:password". With `closed`, each request has to pass `assertOnInternet`. */
+  constructor(
+    private readonly reference: RegistryReference,
+    credentials: string | undefined,
+    private readonly closed: readonly string[] | undefined,
+  ) {
     const host = reference.registry === DOCKER_HUB ? "registry-1.docker.io" : reference.registry;
     const scheme = isOnLoopback(new URL(`https://${host}`)) ? "http" : "https";
     this.#base = new URL(`${scheme}://${host}/v2/${reference.repository}/`);
@@ -27,7 +31,7 @@ export class RegistrySession {
   /** Requests a path within the repository, and logs in if the registry asks. The response may have any status. */
   async request(path: string, request: RegistryRequest): Promise<Response> {
     const ask = (): Promise<Response> =>
-      send(new URL(path, this.#base), { ...request, authorizations: this.#authorizations });
+      send(new URL(path, this.#base), { ...request, authorizations: this.#authorizations, closed: this.closed });
     let response = await ask();
     // A registry on loopback that has TLS answers 400 to plain HTTP.
     if (response.status === 400 && response.url.startsWith("http:") && !this.#speaksPlainHttp) {
@@ -91,7 +95,8 @@ export class RegistrySession {
     // GHCR refuses a scope beyond the one that it has asked for. Artifactory and GCR may ask for none.
     const scopes = challenge.get("scope")?.match(/\S+/g) ?? [`repository:${this.reference.repository}:pull`];
     for (const scope of scopes) url.searchParams.append("scope", scope);
-    const response = await send(url, { method: "GET", authorizations: new Map([[url.origin, login]]), signal });
+    const authorizations = new Map([[url.origin, login]]);
+    const response = await send(url, { method: "GET", authorizations, closed: this.closed, signal });
     if (!response.ok) throw await this.refusal(response);
     const bytes = await collectDocument(response.body, "the token");
     const fields = orElse(() => fieldsOf(parseDocument(bytes, "the token"), "the token"), undefined);

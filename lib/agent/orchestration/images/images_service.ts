@@ -19,7 +19,6 @@ import type {
 } from "../../../service/agent_api/mod.ts";
 import type { NodeImages } from "../../images/mod.ts";
 import type { KeptImages } from "./kept_images.ts";
-import { closedNetworks } from "../../../host/sandbox/mod.ts";
 import { actingPerson } from "../../../service/people/mod.ts";
 
 /** The time between two reports of a pull's progress. */
@@ -33,16 +32,20 @@ export class ImagesService implements ImagesApi {
     private readonly images: NodeImages,
     private readonly kept: KeptImages,
     private readonly fleet: Fleet,
-    private readonly nodeHosts: () => string[],
   ) {}
 
   async *resolveImage(request: ImageRequest): Stream<ImageSummary> {
-    yield await this.images.resolve(request);
+    yield await this.images.resolve({ ...request, isConfined: isLimited() });
   }
 
   async packageImages(service: string, sha256: string): Promise<PackageImages> {
+    const person = actingPerson();
     await this.kept.holdPackage(service, sha256);
     const manifest = packageManifest(sha256);
+    // Whoever knows a digest can run the image from the cluster's store.
+    if (person?.owns(manifest.service) === false) {
+      throw new CellError("PERMISSION_DENIED", `reading the images of ${service}: the package is another service's`);
+    }
     const images = imagesOfPackage(manifest).map(({ reference, digest, platforms }) => (
       { reference, digest, platforms: [...platforms] }
     ));
@@ -51,11 +54,11 @@ export class ImagesService implements ImagesApi {
 
   async *downloadImage(request: ImageRequest, digest: string, names: string[]): Stream<ImageProgress> {
     const platforms = names.map((name) => platformOf(name.split("-")[1]));
-    yield* this.#follow(digest, this.images.download({ ...request, digest }, platforms));
+    yield* this.#follow(digest, this.images.download({ ...request, digest, isConfined: isLimited() }, platforms));
   }
 
   async *pullImage(request: ImageRequest, digest: string): Stream<ImageProgress> {
-    yield* this.#follow(digest, this.images.pull({ ...request, digest }));
+    yield* this.#follow(digest, this.images.pull({ ...request, digest, isConfined: isLimited() }));
   }
 
   blobOffset(digest: string): Promise<number | null> {
@@ -81,7 +84,7 @@ export class ImagesService implements ImagesApi {
 
   buildImage(order: BuildOrder): Stream<BuildNews> {
     const { signal } = currentCall()!;
-    const closed = actingPerson() && closedNetworks(this.nodeHosts());
+    const closed = this.images.closedFor({ isConfined: isLimited() });
     return eventsOf<BuildNews>(async (emit) => {
       // A caller that has left takes no more lines, and the build must still get to its end.
       const left = signal.aborted || once(signal, "abort");
@@ -104,4 +107,8 @@ export class ImagesService implements ImagesApi {
     }
     await work;
   }
+}
+
+function isLimited(): boolean {
+  return actingPerson() !== undefined;
 }
