@@ -3,6 +3,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, symlinkSync, 
 import { join } from "node:path";
 import { holdsWithin, MIB } from "../../base/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
+import { imagesDirectory } from "../home/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 import {
   makeOwnFolder,
@@ -46,7 +47,10 @@ test("a large folder of a sandbox is removed in the background", async () => {
 
 test.skipIf(process.platform !== "linux")("a record of an earlier boot names no process of this one", async () => {
   await using _place = new TestHome();
-  const sandbox = { plan: { ownFolder: makeOwnFolder() } as SandboxPlan, launcher: { pid: 412, startTicks: 1830 } };
+  const sandbox = {
+    plan: Object({ ownFolder: makeOwnFolder(), read: ["/usr"] }) as SandboxPlan,
+    launcher: { pid: 412, startTicks: 1830 },
+  };
   const file = `${sandbox.plan.ownFolder}.json`;
   storeSandbox(sandbox);
   expect(storedSandboxes()).toEqual([sandbox]);
@@ -55,4 +59,11 @@ test.skipIf(process.platform !== "linux")("a record of an earlier boot names no 
   // An earlier version of cell names no boot, and its workers may still run.
   writeFileSync(file, JSON.stringify(sandbox));
   expect(storedSandboxes()).toEqual([sandbox]);
+});
+
+test("a record, which confined code can read, does not tell the digest of an image", async () => {
+  await using _place = new TestHome();
+  const read = ["/usr", join(imagesDirectory(), "roots", "a".repeat(64))];
+  storeSandbox(Object({ plan: { ownFolder: makeOwnFolder(), read } }));
+  expect(storedSandboxes().map(({ plan }) => plan.read)).toEqual([["/usr"]]);
 });

@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home, ownLock, recordConfinement, recordedConfinement, runDirectory } from "../home/mod.ts";
 import { jsonIfReadable, type ProcessIdentity, textIfReadable } from "../sys/mod.ts";
+import { isWithin } from "./allowed_path_checks.ts";
 import { discardTree, removeTree } from "./remove_tree.ts";
 import { type SandboxPlan, serviceOfPlan } from "./sandbox_plan.ts";
 
@@ -48,10 +49,15 @@ export function temporaryFolderOf(ownFolder: string): string {
   return join(home(), "cache", SANDBOXES_FOLDER, basename(ownFolder));
 }
 
-/** Writes or replaces a sandbox's record. It need not survive a reboot, so it is not synced. */
+/**
+ * Writes or replaces a sandbox's record. It need not survive a reboot, so it is not synced. It leaves out the folders of
+ * images: confined code can read the record, and the digest in such a path is enough to run the image.
+ */
 export function storeSandbox(sandbox: StoredSandbox): void {
   const draft = `${sandbox.plan.ownFolder}.draft`;
-  writeFileSync(draft, JSON.stringify({ ...sandbox, boot: bootId() }), { mode: 0o600 });
+  const images = join(home(), "images");
+  const plan = { ...sandbox.plan, read: sandbox.plan.read.filter((path) => !isWithin(path, images)) };
+  writeFileSync(draft, JSON.stringify({ ...sandbox, plan, boot: bootId() }), { mode: 0o600 });
   renameSync(draft, sandbox.plan.ownFolder + EXTENSION);
 }
 
