@@ -9,7 +9,7 @@ import { decodeRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, isMachineTerm, orElse } from "../../../base/mod.ts";
 import type { Variables } from "../../../fleet/artifacts/mod.ts";
 import { isPinned, isPinnedTo, type ReleaseArtifacts, type Sizing } from "../../../fleet/mod.ts";
-import { packageManifest, packageManifest, packageSchema } from "../../../package/mod.ts";
+import { packageManifest, packageSchema } from "../../../package/mod.ts";
 import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
 import type { AgentService } from "../../api/mod.ts";
 import {
