@@ -229,16 +229,6 @@ describe.skipIf(lacksSsh())("people with grants", () => {
       .toEqual(["ann", undefined]);
   });
 
-  test("a name that a person has reserved is not hers once the owner has deployed it", async () => {
-    using session = new RawSession(ssh, "ann");
-    const agent = session.agent();
-    await agent.call("beginAppStep", ["shop", 0, ["billing"]]);
-    await vps.deploy("billing", "export const ping = (): number => 1;");
-    for (const [method, ...args] of [["secrets", "billing"], ["finishAppDeploy", "shop", []]] as const) {
-      expect(await agent.call(method, args).catch(({ code }) => code)).toBe("PERMISSION_DENIED");
-    }
-  });
-
   test("a person works with a service's data, and her unchanged deploy changes nothing", async () => {
     laptop.write("shop/notes/notes.ts", "export const ping = (): void => {};");
     laptop.write("shop/notes/cell.toml", "[cell.data]\ncopies = 1\n");
@@ -247,6 +237,16 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     await ok("ann", "exec notes -- touch note");
     await ok("ann", "data pull notes pulled");
     expect(existsSync(join(laptop.folder, "pulled/note"))).toBe(true);
+  });
+
+  test("a name that a person has reserved is not hers once the owner has deployed it", async () => {
+    using session = new RawSession(ssh, "ann");
+    const agent = session.agent();
+    await agent.call("beginAppStep", ["shop", 0, ["billing"]]);
+    await vps.deploy("billing", "export const ping = (): number => 1;");
+    for (const [method, ...args] of [["secrets", "billing"], ["finishAppDeploy", "shop", []]] as const) {
+      expect(await agent.call(method, args).catch(({ code }) => code)).toBe("PERMISSION_DENIED");
+    }
   });
 
   test("narrowing a grant lists the secrets that it no longer covers", async () => {

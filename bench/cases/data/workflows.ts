@@ -133,6 +133,8 @@ async function measureFailover(cluster: DataCluster): Promise<{ ms: number; byte
   const owner = await cluster.untilInSync("rows");
   await owner.cell("call", "rows", "greet", "name=x");
   const bytes = await restingBytes(owner);
+  // The service moves back to a node that has returned.
+  if (await cluster.untilInSync("rows") !== owner) return await measureFailover(cluster);
   return { bytes, ms: await failoverMs(owner, cluster.homes.find((home) => home !== owner)!), killed: owner };
 }
 
