@@ -41,7 +41,7 @@ chmod 644 ${SSHD_FILE}
 sshd -t
 sshd -T -C user=${AGENT_USER},host=localhost,addr=127.0.0.1 | grep -q ' ${KEYS_COMMAND} ' ||
   { echo "another Match overrides ${SSHD_FILE}" >&2; exit 1; }
-case $(getent passwd ${AGENT_USER}) in */nologin | */false) usermod --shell /bin/sh ${AGENT_USER}; esac
+case $(getent passwd ${AGENT_USER}) in */nologin | */false) usermod --shell /bin/sh --password '*' ${AGENT_USER}; esac
 case $(getent shadow ${AGENT_USER}) in ${AGENT_USER}:!*) usermod --password '*' ${AGENT_USER}; esac
 trap - EXIT
 ${RELOAD}`,

@@ -105,7 +105,7 @@ export class Execution {
     const { fn, shape } = this.workflow;
     const isLost = ({ name, pattern }: StepRow): boolean =>
       shape !== undefined && pattern !== null && laterPatternOf(shape, name, pattern) === undefined;
-    const lost = this.#steps.values().find(isLost);
+    const lost = [...this.#steps.values()].find(isLost);
     if (lost !== undefined) {
       const advice = "Roll back and retry the run, or retry it now to go on without that step";
       return void this.fail(`the run has stored the step ${jsonText(lost.name)}, which this release lacks. ${advice}`);

@@ -20,7 +20,7 @@ export class WaitingSteps {
 
   /** The earliest time of a step; null if all wait only for signals. */
   get dueAtMs(): number | null {
-    const earliest = this.#waiters.values().reduce((at, { step }) => Math.min(at, step.dueAtMs ?? Infinity), Infinity);
+    const earliest = [...this.#waiters].reduce((at, { step }) => Math.min(at, step.dueAtMs ?? Infinity), Infinity);
     return earliest === Infinity ? null : earliest;
   }
 

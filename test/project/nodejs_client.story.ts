@@ -94,7 +94,9 @@ const LATER =
   /\.(?:groupBy|withResolvers|fromAsync|toHex|toBase64|sumPrecise|isError|getOrInsert\w*|union|difference|intersection|isSu\w+setOf|toArray)\(|\b(?:Iterator\.|Promise\.try|RegExp\.escape)|(?<!Object)\.(?:values|keys|entries)\(\)\s*\.(?!next)\w+\(/g;
 
 test("the bundle calls nothing that Node 20 lacks", () => {
-  expect(bundledForNode("sdk/portable/mod.ts").match(LATER)).toBeNull();
+  // devalue calls this only where it exists.
+  const guarded = "new Uint8Array(array_buffer).toBase64()";
+  expect(bundledForNode("sdk/portable/mod.ts").replace(guarded, "").match(LATER)).toBeNull();
 });
 
 withNode("the link over node:net passes the suites of links and of calls under Node", async () => {

@@ -68,6 +68,14 @@ async function untilAsleep(): Promise<void> {
   await until(isAsleep, "the service to scale to zero");
 }
 
+/** Another node learns a moment later that the service has woken or gone to sleep. */
+async function untilHealth(exit: number, text: string): Promise<void> {
+  let last = { exit: -1, stdout: "" };
+  const holds = async (): Promise<boolean> =>
+    (last = await other().cell(["health", "--all"])).exit === exit && last.stdout.includes(text);
+  await until(holds, () => `cell health to exit with ${exit}: ${last.stdout}`);
+}
+
 async function untilHeard(word: string): Promise<void> {
   await until(() => heard.includes(word), `the step of ${word}`, 2 * MINUTE);
   expect(heard.filter((one) => one === word)).toEqual([word]);
@@ -80,7 +88,7 @@ async function startAndSleep(id: string, ms: number): Promise<void> {
 
 test("a call from another node, a timer, a signal and an event wake the service", async () => {
   await untilAsleep();
-  await other().ok(["health", "--all"]);
+  await untilHealth(0, "");
   await startAndSleep("far", 24 * 60 * MINUTE);
   await startAndSleep("near", 6000);
   await untilHeard("near");
@@ -107,13 +115,10 @@ test("a timer that begins with the stop rings, also if the worker is killed in i
 
 test("a failed run is reported while the service sleeps, and another node's command wakes it", async () => {
   await startAndSleep("bad", 0);
-  expect(await other().cell(["health", "--all"])).toMatchObject({
-    exit: 1,
-    stdout: expect.stringContaining("1 run has failed"),
-  });
+  await untilHealth(1, "1 run has failed");
   await other().ok(["runs", "timers", "bad", "--cancel"]);
   await untilAsleep();
-  await other().ok(["health", "--all"]);
+  await untilHealth(0, "");
   expect((await other().ok(["history"])).stdout.match(/1 run cancelled/g)).toHaveLength(1);
 });
 

@@ -86,10 +86,15 @@ declare module "cell" {
     /** The zone of `cron`, such as "Europe/Berlin". @default "UTC" */
     timeZone?: string;
     /**
-     * The field of the event that is its key: text, a number or a bigint; "user.id" names a nested one. The events of one key
-     * run one at a time, in order, on one instance.
+     * The parameter that is a call's key, or the field of the event: text, a number or a bigint; "user.id" names a nested
+     * one. The calls or events of one key run one at a time, in order, on one instance.
      */
     shardBy?: string;
+    /**
+     * Makes the method a workflow: a call starts a run, which goes on through restarts, deploys and failovers. `timeoutMs`
+     * and `retries` then apply to each step. @default false
+     */
+    workflow?: boolean;
     /** Only events whose `shardBy` field has one of these values. @default all events */
     only?: readonly (string | number | bigint)[];
     /** Ascending bounds for a numeric `shardBy` field: each range is one key. A bound belongs to the range above it. */
@@ -114,9 +119,59 @@ declare module "cell" {
     memory?: string | number;
   }
 
+  /** Declares a workflow: `export const order = method({ shardBy: "id", workflow: true }, async (id: string) => ...)`. */
+  // deno-lint-ignore ban-types -- as below
+  export function method<F extends Function>(options: MethodOptions & { workflow: true }, fn: F): Workflow<F>;
   /** Gives an exported function options: `export const add = method({ idempotent: true }, async (a: number) => ...)`. */
   // deno-lint-ignore ban-types -- a function type with parameters would give its `any` to those that have no annotation
   export function method<F extends Function>(options: MethodOptions, fn: F): F;
+
+  /** A key of calls, runs or signals. The number 5 and the text "5" are one key. */
+  export type Key = string | number | bigint;
+
+  /** The state of a workflow's run. A waiting run sleeps, waits for a signal, or waits for the next attempt of a step. */
+  export type RunState = "running" | "waiting" | "done" | "failed" | "cancelled";
+
+  /** A method with `workflow: true`. */
+  export interface Workflow<F> {
+    /** Starts a run, unless its key has one. Returns the run's state once the start is on the copies. */
+    (...args: F extends (...args: infer Args) => unknown ? Args : never): Promise<RunState>;
+    /** The state of a key's run. Rejects with NOT_FOUND if there is none. */
+    readonly state: (key: Key) => Promise<RunState>;
+    /** Waits for the end of a key's run, and returns its result. Rejects with the run's error, CANCELLED or NOT_FOUND. */
+    readonly result: (key: Key) => Promise<ResultOf<F>>;
+  }
+
+  /**
+   * Runs `fn` as a step of the current workflow, and stores its result. A run that goes on later gets the stored result
+   * instead. `once` is the same in every attempt, so pass it on as the idempotency key. `signal` aborts at the timeout.
+   */
+  export function step<T>(name: string, fn: (once: string, signal: AbortSignal) => T): Promise<Awaited<T>>;
+
+  /** Pauses the current workflow for a duration such as "3d" or milliseconds, or until a time. `name` is as for a step. */
+  export function sleep(name: string, until: string | number | Date): Promise<void>;
+
+  /** A message to the run of a key. */
+  export interface Signal<T> {
+    /** Sends the signal, and resolves when it is on the copies. It is kept until the key's run waits for it. */
+    readonly send: (key: Key, value: T) => Promise<void>;
+    /** Waits in a workflow for the next signal to its key. Rejects with DEADLINE_EXCEEDED after a timeout such as "3d". */
+    wait(timeout?: string | number | Date): Promise<T>;
+  }
+
+  /** Declares a signal: `const confirmed = signal<void>("confirmed")`. */
+  export function signal<T = void>(name: string): Signal<T>;
+
+  /** Returns the database of the current call's key. An exported one is never a method. */
+  export interface KeyedDatabase {
+    (): import("bun:sqlite").Database;
+  }
+
+  /**
+   * Declares one SQLite database for each key of the methods with `shardBy`. A key's database gets the `migrations` that it
+   * lacks when it is opened, so only append to the list.
+   */
+  export function keyedDatabase(migrations: readonly string[]): KeyedDatabase;
 
   /** Declares a macro, which `@expand SERVICE.NAME` applies to a type: `export const stamped = macro(() => ({ ... }))`. */
   export function macro(fn: Macro): Macro;

@@ -58,13 +58,19 @@ declare module "cell/test" {
 
   /** A clock that only the test moves. `using` ends it with its scope. */
   export interface ClockMock {
-    /** Advances the clock by a duration such as "10m", or milliseconds. Rejects with the error of a scheduled method. */
+    /**
+     * Advances the clock by a duration such as "10m", or milliseconds, and lets each run go on until it waits. Rejects with
+     * the error of a scheduled method.
+     */
     advance(duration: string | number): Promise<void>;
     restore(): void;
     [Symbol.dispose](): void;
   }
 
-  /** Freezes `Date`; timers keep running. A delayed event then reaches its `mockEvent` only when it is due. */
+  /**
+   * Freezes `Date`; timers keep running. A delayed event then reaches its `mockEvent` only when it is due. Workflows begin
+   * without any runs, and their sleeps, waits and retries follow this clock.
+   */
   export function mockClock(options?: ClockOptions): ClockMock;
 
   /** The options of `withContext`. By default the call comes from the command line and has no deadline. */

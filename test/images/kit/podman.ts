@@ -71,7 +71,18 @@ export class Podman implements AsyncDisposable {
   /** Starts a container of an OCI folder. The host name is the container's name, as it is the service's under Cell. */
   async run(name: string, image: string, ...options: string[]): Promise<void> {
     await this.load(name, image);
-    await this.ok("run", "--detach", "--name", name, "--hostname", name, ...options, `localhost/${name}`);
+    // Docker grants raw sockets, and podman 5 does not.
+    await this.ok(
+      "run",
+      "--detach",
+      "--cap-add=NET_RAW",
+      "--name",
+      name,
+      "--hostname",
+      name,
+      ...options,
+      `localhost/${name}`,
+    );
   }
 
   /** Kills and removes all containers and pods. */
