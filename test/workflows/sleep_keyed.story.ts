@@ -27,7 +27,9 @@ test("a keyed service sleeps, and a call from any node wakes it; one without key
   };
   for (const node of cluster.nodes) {
     await until(isAsleep, "keyed to scale to zero");
-    await node.ok(["health", "--all"]);
+    // The owner's report that the last call woke the service may still be the newest one here.
+    await until(async () => (await node.cell(["health", "--all"])).exit === 0, "the sleeping service to be healthy");
+    expect(await isAsleep()).toBe(true);
     await node.ok(["wait", "synced", "keyed"]);
     await node.ok(["call", "keyed", "pid", "a"]);
   }

@@ -174,7 +174,8 @@ function readNodeSpec(reader: ByteReader): NodeSpec {
 
 const STATUS_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver", "isBack"] as const;
 const COPY_BYTES = 17;
-const APPENDED_FLAGS = ["isDataWanted", "isByHand"] as const;
+const APPENDED_FLAGS = ["isDataWanted", "isByHand", "isDraining"] as const;
+const NO_APPENDED_FLAGS = { isDataWanted: false, isByHand: false, isDraining: false };
 
 function writeNodeStatus(writer: ByteWriter, status: NodeStatus): void {
   const { attempt, copy } = status;
@@ -203,7 +204,7 @@ function readNodeStatus(reader: ByteReader): NodeStatus {
     sinceMs: reader.uint48("the beginning"),
     emptyAfter: readWord(reader),
     attempt: readAttempt(reader),
-    ...(reader.left === 0 ? { isDataWanted: false, isByHand: false } : readFlags(reader, APPENDED_FLAGS)),
+    ...(reader.left === 0 ? NO_APPENDED_FLAGS : readFlags(reader, APPENDED_FLAGS)),
     movesId: readAppendedId(reader),
     ...(reader.left >= COPY_BYTES && readCopy(reader)),
   };

@@ -218,6 +218,8 @@ export interface NodeStatus {
   readonly up: number;
   /** Whether all its replicas answer, sleep or are stopped as asked, and nothing is being replaced. */
   readonly isSettled: boolean;
+  /** Whether the node is unsettled only because instances are ending, as after scaling in. */
+  readonly isDraining: boolean;
   /**
    * Whether the node considers its replicas surplus. No node stops its instances in favour of a node that is also
    * leaving.
@@ -263,6 +265,7 @@ export const EMPTY_STATUS: NodeStatus = {
   replicas: 0,
   up: 0,
   isSettled: false,
+  isDraining: false,
   isLeaving: false,
   hasLease: false,
   hasData: false,

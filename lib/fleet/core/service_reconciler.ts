@@ -423,6 +423,7 @@ export class ServiceReconciler {
     // After `cell rm`, keep reporting that the service had returned to this node after a `cell move` (`isBack`), so
     // that its files here still affect placement.
     const back = plan.releases.length === 0 ? before : { isBack, movesId: isBack ? plan.size.movesId : NO_VERSION };
+    const isUp = local !== undefined && local.isUp && !local.isHeldBack;
     return {
       ...told,
       isHeld: true,
@@ -434,7 +435,8 @@ export class ServiceReconciler {
       movesId: back.movesId,
       replicas: local?.replicas ?? 0,
       up: local?.up ?? 0,
-      isSettled: local !== undefined && local.isUp && local.isSettled && !local.isHeldBack,
+      isSettled: isUp && local.isSettled,
+      isDraining: isUp && !local.isSettled,
       isLeaving: !plan.shares.has(self.id),
       hasLease: this.#wantsLease === true && this.options.leases.holds(this.service),
       hasData: local?.hasData ?? this.options.host.hasData(this.service) ?? before.hasData,

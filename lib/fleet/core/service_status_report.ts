@@ -275,7 +275,8 @@ function findingsOf(
   if (plan.shares.size === 0) return isPinned(plan.size) ? [] : [unplacedFinding(unfit, plan, context)];
   // A minority seldom reaches the store, which grants the lease.
   const cause = keep === "exactly-one" && isMinority(usualReachOf(context)) ? { causedBy: absentNodesOf(context) } : {};
-  const ofNodes = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }): KnownFinding[] => {
+  const ofNodes = holders.flatMap((holder): KnownFinding[] => {
+    const { node, state, reason, replacedInMs, up, release: runs } = holder;
     const about = (
       code: KnownFinding["code"],
       text: string,
@@ -290,10 +291,17 @@ function findingsOf(
     }
     if (state === "skipped") return about("replica-skipped", `${node} is skipped${old}${because}`);
     if (state === "failed") return about("replica-failed", `${node} fails on release ${release}${old}${because}`);
+    if (onlyDrains(holder, plan)) return [];
     const isTold = (state === "waiting" || state === "starting") && (!isRollingOut || reason !== null);
     return isTold ? about("replica-starting", `${node} is ${state}${because}`) : [];
   });
   return isRollingOut ? [rolloutFinding(release, canary), ...ofNodes] : ofNodes;
+}
+
+/** Commands wait for a node whose surplus instances are ending, but scaling in is no fault. */
+function onlyDrains({ nodeId, state, reason, wanted }: KeptHolder, { reports }: Plan): boolean {
+  const status = reports.get(nodeId)?.status;
+  return state === "starting" && reason === null && status?.isDraining === true && status.replicas >= wanted;
 }
 
 /** Says why no node has a replica. */

@@ -68,6 +68,7 @@ export const SAMPLE_NODE_STATUS: NodeStatus = {
   kind: "holding",
   isHeld: true,
   isSettled: true,
+  isDraining: false,
   isLeaving: false,
   hasLease: false,
   hasData: true,
