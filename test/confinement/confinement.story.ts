@@ -3,7 +3,7 @@
  * the owner without a sandbox, is the control. All decoys are in the story's own network namespaces.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { chmodSync, copyFileSync, readFileSync } from "node:fs";
+import { chmodSync, copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
@@ -101,7 +101,7 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     const namespaces = `--net=/run/netns/${inside[0]!.at(-1)}`;
     const server = { cell: vps.command.slice(-1), env: { CELL_HOME: vps.home }, namespaces, asksCell: true };
     ssh = cleanup.use(new SshServer(server));
-    await vps.ok(["access", "add", "ann", "--key", ssh.newKey("ann"), ...words("--app shop --can deploy")]);
+    await vps.ok(["access", "add", "ann", "--key", ssh.newKey("ann"), ...words("--app shop --app spy --can deploy")]);
     await vps.ok(["access", "add", "ci", "--key", ssh.newKey("ci"), ...words("--app shop --can deploy --stage pr-*")]);
     await vps.ok(words("deploy consensus --observe=0s"));
     await vps.ok(words(`deploy gateway --observe=0s --no-tokens --http=${GATEWAY_PORT} --consul=false --dns=false`));
@@ -110,7 +110,7 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     laptop.write("bank/cell.toml", '[app]\nname = "bank"\n');
     write("bank/ledger", "vps", 'secrets = ["PIN"]');
     write("bank/vault", "attic");
-    write("bank/rates", "attic", '[cell.access]\nallow = ["cell", "spy", "mo*"]');
+    write("bank/rates", "attic", '[cell.access]\nallow = ["cell", "spy", "mo*", "auditor"]');
     write("bank/teller", "vps", '[cell.http]\nhosts = ["bank.test", "*.bank.test"]', site);
     write("bank/control", "vps", '[cell.capsid]\nsandbox = "off"');
     await vps.ok(words("secret set ledger PIN --new"), { stdin: "decoy-pin" });
@@ -337,6 +337,14 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     expect(await deployed()).toContain("heir is confined to shop");
     await ok("vps", "rm heir --yes");
     expect(await deployed()).toStartWith("ok");
+  });
+
+  test("takes no free name that another application admits", async () => {
+    write("shop/auditor", "vps");
+    const { exit, stderr } = await cell("ann", "deploy shop/auditor --observe=0s");
+    rmSync(join(laptop.folder, "shop/auditor"), { recursive: true });
+    expect(stderr).toContain("another application refers to this name");
+    expect(exit).toBe(5);
   });
 
   test("an admin's secret ends a reservation", async () => {

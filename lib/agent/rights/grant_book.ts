@@ -3,12 +3,11 @@
  * the command ran. A removal is a version without a grant. It stays, because a node that returns may have the grant.
  */
 import { assertStageName, CellError, compareText, MINUTE, orElse, toCellError } from "../../base/mod.ts";
-import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
+import { ACCESS_GRANT, type ExtensionType, type Fleet } from "../../fleet/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { Grant, ListedGrant } from "../../service/agent_api/mod.ts";
 
-const GRANT: ExtensionType = { name: "access-grant", since: "0.5.0", version: 1, signers: "managers" };
 const LOGIN: ExtensionType = { name: "access-login", since: "0.5.0", version: 1, signers: "members" };
 /** The number of names, including removed ones. Each takes up to two of a node's slots for extensions. */
 export const PEOPLE_MAX = 200;
@@ -36,7 +35,7 @@ export class GrantBook {
     const repeatSoon = (): void => {
       this.#timer ??= outsideCalls(() => setTimeout(() => this.#repeat()).unref());
     };
-    this.fleet.subscribe({ onExtension: (type) => type === GRANT.name && repeatSoon(), onSites: repeatSoon });
+    this.fleet.subscribe({ onExtension: (type) => type === ACCESS_GRANT.name && repeatSoon(), onSites: repeatSoon });
     repeatSoon();
   }
 
@@ -83,7 +82,7 @@ export class GrantBook {
     if (payload.length > GRANT_BYTES_MAX) {
       throw new CellError("INVALID_ARGUMENT", `the grant of ${name} names too many applications and stages`);
     }
-    view.extensions.write(GRANT, name, payload);
+    view.extensions.write(ACCESS_GRANT, name, payload);
     await this.fleet.flushed();
     await view.syncApps();
     return before?.grant;
@@ -96,7 +95,7 @@ export class GrantBook {
 
   #versions(): Map<string, Version> {
     const newest = new Map<string, Version>();
-    for (const { body: { key: name, payload } } of this.fleet.view?.extensions.read(GRANT) ?? []) {
+    for (const { body: { key: name, payload } } of this.fleet.view?.extensions.read(ACCESS_GRANT) ?? []) {
       const version = orElse(() => readVersion(name, payload), undefined);
       const known = newest.get(name);
       if (version !== undefined && (known === undefined || replaces(version, known))) newest.set(name, version);
@@ -109,7 +108,7 @@ export class GrantBook {
     const { view, ended } = this.fleet;
     if (view === undefined || ended.aborted) return;
     try {
-      for (const [name, { payload }] of this.#versions()) view.extensions.write(GRANT, name, payload);
+      for (const [name, { payload }] of this.#versions()) view.extensions.write(ACCESS_GRANT, name, payload);
       const keys = this.#grants().map(({ key }) => key);
       for (const { body: { key } } of view.extensions.read(LOGIN)) {
         if (!keys.includes(key)) view.extensions.write(LOGIN, key, new Uint8Array());

@@ -2,18 +2,20 @@
  * Marks the releases of limited people. The mark is in the manifest, so it goes wherever the release goes, and a node
  * that does not know it refuses the package's format.
  */
-import { notStartedError } from "../../../base/mod.ts";
+import { type CellError, fullName, notStartedError, plainName, stageSuffix, toCellError } from "../../../base/mod.ts";
 import { type SiteClaim, siteText } from "../../../fleet/mod.ts";
 import { CAPSID_DEFAULTS } from "../../../host/sandbox/mod.ts";
 import {
   claimedHosts,
   derivePackage,
+  type PackageManifest,
   packageManifest,
   programSettings,
   roleOf,
   withProtections,
 } from "../../../package/mod.ts";
-import { actingPerson, type Person } from "../../../service/people/mod.ts";
+import { parseAccessList, sharesWith } from "../../../service/mod.ts";
+import { actingPerson, coversService, type GrantScope, type Person } from "../../../service/people/mod.ts";
 import { assertConfinable } from "../../process/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 
@@ -32,6 +34,40 @@ export async function confinedEarlierPackage(sha256: string): Promise<string> {
   const { manifest } = withProtections(earlier, { ...earlier, capsid: CAPSID_DEFAULTS, isConfined: true });
   assertConfinable(manifest);
   return await derivePackage(sha256, manifest);
+}
+
+/** The refusal of a change to a service whose package cannot be read, so that its mark is unknown. */
+export function unknownConfinementError(service: string, cause: unknown): CellError {
+  return notStartedError(
+    "UNAVAILABLE",
+    `changing ${service}: only the package of its release says whether it is confined: ${
+      toCellError(cause).message
+    }\n` +
+      `Bring back a node that has run it. Or check its data and secrets, run cell rm ${service}, and deploy it again`,
+  );
+}
+
+/**
+ * Throws PERMISSION_DENIED if another application calls or admits a free name. Whoever takes the name would get those
+ * calls, or that right.
+ */
+export function assertUnreserved({ apps }: GrantScope, service: string, deployed: readonly PackageManifest[]): void {
+  const isOwn = ({ service, app, stage }: PackageManifest): boolean =>
+    coversService({ apps, stages: [] }, { service, app: app?.name, stage: stage?.name });
+  if (!deployed.some((manifest) => !isOwn(manifest) && refersTo(manifest, service))) return;
+  const advice = `Choose another name, or ask an admin to add --app ${
+    plainName(service, stageSuffix(service))
+  } to your grant`;
+  throw notStartedError(
+    "PERMISSION_DENIED",
+    `deploying ${service}: another application refers to this name. ${advice}`,
+  );
+}
+
+function refersTo(manifest: PackageManifest, service: string): boolean {
+  const called = [...Object.keys(manifest.remoteImports), ...programSettings(manifest).uses];
+  return called.some((name) => fullName(name, manifest) === service) ||
+    sharesWith(parseAccessList(manifest.allow ?? []), service);
 }
 
 /** Throws PERMISSION_DENIED if an admin's secrets have ended the caller's claim while the call was under way. */

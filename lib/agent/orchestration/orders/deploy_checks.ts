@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../../service/agent_api/mod.ts";
-import { CellError, counted, orElse, programsIn } from "../../../base/mod.ts";
+import { CellError, counted, orElse, plainName, programsIn, stageSuffix } from "../../../base/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import {
   type DeployPort,
   type Fleet,
+  hasHadGrants,
   hasLeftFiles,
   markLeftFiles,
   type Release,
@@ -46,8 +47,15 @@ import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import type { ServiceFiles } from "./service_files.ts";
 import { assertRulesFit } from "../../autoscaler/mod.ts";
 import type { StoredRelease } from "../../../state/mod.ts";
-import { actingPerson } from "../../../service/people/mod.ts";
-import { assertOwnHosts, assertOwnWaiting, confinedEarlierPackage, confinedPackage } from "./confine_release.ts";
+import { actingPerson, type Person } from "../../../service/people/mod.ts";
+import {
+  assertOwnHosts,
+  assertOwnWaiting,
+  assertUnreserved,
+  confinedEarlierPackage,
+  confinedPackage,
+  unknownConfinementError,
+} from "./confine_release.ts";
 
 /** Validates a deploy to the cluster with the same checks as a deploy to this node. */
 export class DeployChecks implements DeployPort {
@@ -75,14 +83,16 @@ export class DeployChecks implements DeployPort {
     const inherits = current ? await this.isConfined(service, current.package) : this.hasLeftovers(service);
     if (person === undefined && !inherits) return request;
     if (current === undefined) assertOwnWaiting(this.artifacts, service);
+    if (current === undefined && person !== undefined) await this.#assertUnreserved(person, service);
     return { ...request, package: await confinedPackage(sha256) };
   }
 
   hasLeftovers(service: string): boolean {
     const { view } = this.fleet;
     const own = this.#activeHere(service);
+    const mayBeConfined = view !== undefined && hasHadGrants(view);
     return (this.artifacts.waitingAuthors(service) ?? "admins") !== "admins" ||
-      (own !== undefined && orElse(() => packageManifest(own.package), undefined)?.isConfined === true) ||
+      (own !== undefined && orElse(() => packageManifest(own.package).isConfined === true, mayBeConfined)) ||
       (view !== undefined && hasLeftFiles(view, service));
   }
 
@@ -96,8 +106,25 @@ export class DeployChecks implements DeployPort {
   }
 
   async isConfined(service: string, sha256: string): Promise<boolean> {
-    // A deploy has to be able to replace a package that no node has any more.
-    return (await this.#manifestOf(service, sha256).catch(() => undefined))?.isConfined === true;
+    try {
+      return (await this.#manifestOf(service, sha256)).isConfined === true;
+    } catch (cause) {
+      // A deploy may replace a lost package, unless it would run unconfined on a limited person's files and secrets.
+      if (!hasHadGrants(this.fleet.view!)) return false;
+      throw unknownConfinementError(service, cause);
+    }
+  }
+
+  async #assertUnreserved(person: Person, service: string): Promise<void> {
+    const { fleet } = this;
+    const plain = plainName(service, stageSuffix(service));
+    // The stages of a deployed service belong to those who may deploy them.
+    if (person.grant.apps.includes(plain) || (plain !== service && fleet.current(plain) !== undefined)) return;
+    const others = fleet.view!.names().filter((name) => !person.owns(name)).flatMap((name) =>
+      fleet.current(name) ?? []
+    );
+    const manifests = await Promise.all(others.map((one) => this.#manifestOf(one.service, one.package)));
+    assertUnreserved(person.grant, service, manifests);
   }
 
   async inspect(request: KeepRequest): Promise<string> {

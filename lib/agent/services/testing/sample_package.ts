@@ -4,7 +4,7 @@ import { AGENT_SCHEMA } from "../../../service/agent_api/mod.ts";
 
 /** Stores a package with a valid schema in the home, and returns its hash. */
 export function samplePackage(
-  fields: Partial<Pick<PackageManifest, "allow" | "capsid" | "remoteImports">> = {},
+  fields: Partial<Pick<PackageManifest, "allow" | "app" | "capsid" | "isConfined" | "remoteImports">> = {},
 ): string {
   const { species } = AGENT_SCHEMA;
   const manifest = { format: PACKAGE_FORMAT, service: "a", entry: "a.ts", species, defaultClass: false } as const;
