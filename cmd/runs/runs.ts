@@ -71,7 +71,8 @@ async function show(source: Runs, service: string, filter: RunFilter, isJson: bo
   const hasMore = found.length > runs.length;
   if (isJson) return await printJson({ runs, hasMore });
   if (runs.length === 0) return say(`${service} has no ${filter.state ? `${filter.state} ` : ""}runs`);
-  const [nowMs, style] = [Date.now(), stdoutStyle()];
+  const nowMs = Date.now();
+  const style = stdoutStyle();
   await printLines(
     filter.key === undefined
       ? runTable(runs, nowMs, style)

@@ -1,7 +1,7 @@
 import type { SessionAction } from "../../lib/service/agent_api/mod.ts";
 import type { RunRequest } from "../remote/protocol.ts";
 
-/** What a key with limited rights may do in its session, apart from calling the agent. */
+/** The permissions of a limited key in its session, apart from calling the agent. */
 export interface SessionLimit {
   /** Whether the client should run this command itself. That allows nothing: each of its calls is decided. */
   leavesToClient(command: string): boolean;

@@ -57,7 +57,7 @@
  * A new transport must pass the suite in `testing/call_conformance.ts` before it may carry calls. Most other tests of
  * calls also run over every transport (`testing/test_transports.ts`).
  */
-export type { WaitingForTurn } from "./admission/mod.ts";
+export type { QueuedCall } from "./admission/mod.ts";
 export * from "./client/mod.ts";
 export {
   continueTrace,

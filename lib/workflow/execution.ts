@@ -30,7 +30,7 @@ export type Ending =
   | { readonly kind: "waiting"; readonly pauses: number; readonly dueAtMs: number | null }
   | { readonly kind: "stopped" };
 
-/** What an execution needs of its engine. */
+/** The parts of the engine that an execution uses. */
 export interface ExecutionHost {
   readonly service: string;
   readonly table: RunTable;

@@ -1,4 +1,4 @@
-/** What an operator sees of runs. This file has no imports, because the dashboard's page is checked without Bun's types. */
+/** Runs as an operator sees them. This file has no imports, because the dashboard's page is checked without Bun's types. */
 
 /** The `RunState` of `lib/schema`. */
 type RunState = "running" | "waiting" | "done" | "failed" | "cancelled";
@@ -40,7 +40,7 @@ export interface RunFilter {
   state?: RunState;
 }
 
-/** What the agent has to know of a service's runs. It costs no more with many waiting runs. */
+/** A summary of a service's runs, for the agent. It costs no more with many waiting runs. */
 export interface RunSummary {
   /** The runs whose code is executing now. The service is not idle while there are any. */
   running: number;

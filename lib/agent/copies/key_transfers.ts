@@ -61,7 +61,8 @@ export class KeyTransfers implements KeysApi {
       page.push({ keyJson: JSON.stringify(key), bytes });
       if ((length += key.length) < PAGE_LENGTH && page.length < PAGE_KEYS) continue;
       yield page;
-      [page, length] = [[], 0];
+      page = [];
+      length = 0;
     }
     yield page;
   }
@@ -108,7 +109,8 @@ export class KeyTransfers implements KeysApi {
     const root = join(metaFolder, STAGED_KEYS, crypto.randomUUID());
     await using cleanUp = new AsyncDisposableStack();
     cleanUp.defer(() => removeTree(root));
-    const [replayed, folder] = [join(root, "replayed"), join(root, "key")];
+    const replayed = join(root, "replayed");
+    const folder = join(root, "key");
     for (const one of [replayed, folder]) await mkdir(one, { recursive: true, mode: 0o700 });
     const repository = atMs === "now" ? undefined : await backup.flushed();
     using reader = atMs === "now" ? capture.reader(new FileTable(), { only: path }) : undefined;

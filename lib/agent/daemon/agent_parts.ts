@@ -14,7 +14,7 @@ import { crashEntry, HistoryRecorder, recordingRequests, undoneEntry } from "../
 import { NodeImages } from "../images/mod.ts";
 import { CallAdapter, HostAdapter, LendAdapter } from "../open_network/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
-import { AccessService, GrantBook, ServiceNames } from "../rights/mod.ts";
+import { AccessService, GrantStore, ServiceNames } from "../rights/mod.ts";
 import { RunsService, RunWatch } from "../runs/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
@@ -65,7 +65,7 @@ export class AgentParts {
   readonly workers: NodeWorkers;
   readonly roleRenewal: RoleRenewal;
   readonly history: HistoryRecorder;
-  readonly grants: GrantBook;
+  readonly grants: GrantStore;
   readonly runs: RunWatch;
   /** The objects that handle the agent's RPC methods. */
   readonly handlers: readonly object[];
@@ -132,7 +132,7 @@ export class AgentParts {
       findings: () => node.findings(),
       log,
     });
-    this.grants = new GrantBook(fleet, log);
+    this.grants = new GrantStore(fleet, log);
     const handlers = roleHandlers(AGENT_SCHEMA, this.#createHandlers(node));
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }

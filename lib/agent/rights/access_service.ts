@@ -18,7 +18,7 @@ import {
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { actingName, bindPerson, PACKING_MS_MAX, serveBytes } from "../../service/people/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
-import type { GrantBook } from "./grant_book.ts";
+import type { GrantStore } from "./grant_store.ts";
 import { Guard, type GuardOptions } from "./guard.ts";
 import { Rights } from "./rights.ts";
 import type { ServiceNames } from "./service_names.ts";
@@ -29,7 +29,7 @@ export const ROLE_QUERIES: ReadonlyMap<string, string> = new Map([["gateway", "s
 
 /** The dependencies of `AccessService`. */
 export interface AccessOptions extends GuardOptions {
-  readonly grants: GrantBook;
+  readonly grants: GrantStore;
   readonly names: ServiceNames;
   readonly fleet: Fleet;
   /** Returns the objects that handle the agent's RPC methods. */
@@ -66,7 +66,7 @@ export class AccessService implements AccessApi {
     await (isLogin ? grants.refresh() : fleet.informed());
     const grant = grants.ofKey(key);
     if (grant === undefined) return null;
-    // Whoever knows the public key can make sshd ask, so only the session itself counts as a visit.
+    // The public key alone makes sshd ask, so only the session itself counts as a visit.
     if (!isLogin) grants.noteLogin(grant);
     return this.#admission(grant);
   }

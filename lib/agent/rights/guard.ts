@@ -3,7 +3,7 @@ import { isServiceName, NUCLEUS } from "../../host/home/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { AGENT_SCHEMA, type Grant, type Level } from "../../service/agent_api/mod.ts";
 import type { KnownEntry } from "../../service/history/mod.ts";
-import type { GrantBook } from "./grant_book.ts";
+import type { GrantStore } from "./grant_store.ts";
 import { Rights } from "./rights.ts";
 import type { NameFacts, ServiceNames } from "./service_names.ts";
 import { type AnyRow, rowOf } from "./table.ts";
@@ -15,7 +15,7 @@ const WHAT_LENGTH_MAX = 100;
 
 /** The dependencies of `Guard`. */
 export interface GuardOptions {
-  readonly grants: Pick<GrantBook, "ofKey" | "refresh">;
+  readonly grants: Pick<GrantStore, "ofKey" | "refresh">;
   readonly names: NameFacts & Pick<ServiceNames, "claim">;
   record(entry: Omit<KnownEntry, "at">): void;
 }

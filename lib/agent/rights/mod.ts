@@ -5,7 +5,7 @@
  * itself, and finds its row in `table.ts`. A call for another node goes to that node's `actAs`, so every node decides
  * for itself, by its own records. A node that does not know grants has no such method.
  *
- *     grant_book.ts      the grants, as records of the fleet
+ *     grant_store.ts     the grants, as records of the fleet
  *     service_names.ts   the application and the stage that a name belongs to
  *     rights.ts          the questions that a row asks about one grant
  *     row.ts, table.ts   a row for each of the agent's methods
@@ -16,6 +16,6 @@
  * the server, because they would read the agent's files.
  */
 export { AccessService, ROLE_QUERIES } from "./access_service.ts";
-export { GrantBook } from "./grant_book.ts";
+export { GrantStore } from "./grant_store.ts";
 export { ServiceNames } from "./service_names.ts";
 export { type AnyRow, rowOf } from "./table.ts";

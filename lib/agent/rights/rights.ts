@@ -65,7 +65,7 @@ export class Rights implements Person {
     return this.grant.apps.includes(app) || app === this.names.identityOf(service)?.app;
   }
 
-  /** Whose a name is that the person reaches. */
+  /** The application and the stage of a name that the person reaches. */
   identityOf(service: string): ServiceIdentity {
     return this.names.identityOf(service) ?? { service, app: this.grant.apps[0], stage: stageSuffix(service) };
   }

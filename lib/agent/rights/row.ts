@@ -4,7 +4,7 @@ import type { Rights } from "./rights.ts";
 
 type AnswerOf<Result> = Result extends AsyncIterable<infer Item> ? Item : Awaited<Result>;
 
-/** Who may call one method. An admin passes every row. */
+/** The rights that one method requires. An admin passes every row. */
 export interface Row<Args extends unknown[], Answer> {
   /** The lowest level that may call it. */
   readonly level: Level;
@@ -14,7 +14,7 @@ export interface Row<Args extends unknown[], Answer> {
   readonly when?: (rights: Rights, ...args: Args) => boolean;
   /** The part of an answer, or of a stream's item, that the person may see. Undefined leaves an item out. */
   readonly shows?: (answer: Answer, rights: Rights) => Answer | undefined;
-  /** Whose the service is after the call. It is asked before the call; see `ServiceNames.claim`. */
+  /** The service's application and stage after the call. The guard asks before the call; see `ServiceNames.claim`. */
   readonly claims?: (rights: Rights, ...args: Args) => ServiceIdentity;
   /** The sentence for the history, unless `lib/agent/history` has one for the method. True names the method. */
   readonly notes?: true | ((...args: Args) => string);

@@ -15,7 +15,7 @@ const RECHECK_MS = 1 * SECOND;
 /** The most characters of a key or an error in a finding. */
 const QUOTED_LENGTH_MAX = 200;
 
-/** What the agent knows of one service's runs. */
+/** The agent's record of one service's runs. */
 interface Known {
   summary?: RunSummary;
   /** The worker that has reported after its drain, and when the service has to run again. */

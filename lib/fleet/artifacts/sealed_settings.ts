@@ -148,7 +148,7 @@ export class SealedSettings {
     return this.#waitingSettings(service) !== undefined;
   }
 
-  /** Who has set the secrets that wait for a service; undefined if none wait. */
+  /** The authors of the secrets that wait for a service; undefined if none wait. */
   waitingAuthors(service: string): WaitingAuthors | undefined {
     return this.hasWaiting(service) ? this.store.waitingAuthors(service) : undefined;
   }

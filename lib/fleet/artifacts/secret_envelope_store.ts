@@ -31,7 +31,7 @@ export interface Waiting {
   readonly takenBy?: string | undefined;
 }
 
-/** Who has set waiting secrets: only admins, a limited person last, or an admin after a limited person. */
+/** The authors of waiting secrets: only admins, a limited person last, or an admin after a limited person. */
 export type WaitingAuthors = "admins" | "limited" | "mixed";
 
 /**

@@ -27,7 +27,7 @@ export function connectConfined([order, pid, ...slirp]: readonly string[]): neve
   const asOwner = (
     fd: number,
   ): string[] => [systemProgram("nsenter") ?? "nsenter", `--user=/proc/self/fd/${fd}`, "--preserve-credentials"];
-  const stdio = ["ignore", "ignore", "ignore", owner] as unknown as ["ignore", "ignore", "ignore"];
+  const stdio: ["ignore", "ignore", "ignore", ...number[]] = ["ignore", "ignore", "ignore", owner];
   if (
     !Bun.spawnSync([...asOwner(FIRST_FILE), `--net=${network}`, "--", ...launcher, CLOSE, ...closed], { stdio }).success
   ) process.exit(1);

@@ -6,7 +6,7 @@ import { replaceFile, syncPath } from "../../host/sys/mod.ts";
 import { keyText } from "../turns/mod.ts";
 import { fileNameOf, isHashed, KEPT_FILE, LABEL_SUFFIX, RESTORE_FOLDER, RESTORED_FILE } from "./key_names.ts";
 
-/** What an operator can do to a key's database. */
+/** An operator's change to a key's database. */
 export type KeyAction = "restore" | "delete";
 
 /** Returns the path of a key's database, whether it exists or not. */
@@ -25,7 +25,8 @@ export function assertStored(dataFolder: string, key: string): void {
  * have it open. It follows no link, because the agent runs it in the folder of a stopped, sandboxed service.
  */
 export function replaceKeyFile(dataFolder: string, key: string, action: KeyAction): void {
-  const [folder, handed] = [join(dataFolder, KEYS_FOLDER), join(dataFolder, RESTORE_FOLDER)];
+  const folder = join(dataFolder, KEYS_FOLDER);
+  const handed = join(dataFolder, RESTORE_FOLDER);
   const path = keyPath(dataFolder, key);
   if (action === "delete") {
     assertStored(dataFolder, key);

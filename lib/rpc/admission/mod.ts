@@ -9,5 +9,5 @@
  */
 export { type Delivery, EventSequencer } from "./event_sequencer.ts";
 export { type Gated, MethodLimiter } from "./method_concurrency_limiter.ts";
-export type { WaitingForTurn } from "./waiting_for_turn.ts";
+export type { QueuedCall } from "./queued_call.ts";
 export { type Sliced, TimeSlicer } from "./time_slicer.ts";

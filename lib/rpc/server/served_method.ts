@@ -1,7 +1,7 @@
 import { CellError, type Code, notStartedError } from "../../base/mod.ts";
 import { compileMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { type Gene, geneOf, type OutcomeTotals } from "../../net/wire/mod.ts";
-import { EventSequencer, MethodLimiter, type WaitingForTurn } from "../admission/mod.ts";
+import { EventSequencer, MethodLimiter, type QueuedCall } from "../admission/mod.ts";
 import { LatencyHistogram, LatencySampler } from "../stats/mod.ts";
 import {
   DEFAULT_TIMEOUT_MS,
@@ -38,7 +38,7 @@ export interface HandlerOptions {
    * Queues a call behind the others of its key, before any limit of the method counts it. It sets the call's `turn`, and
    * calls its `onTurn` or `shed`. @default calls have no key
    */
-  takeTurn?: (call: WaitingForTurn, args: readonly unknown[]) => void;
+  takeTurn?: (call: QueuedCall, args: readonly unknown[]) => void;
 }
 
 /** One method of a server: its signature, its function, its counters. */

@@ -15,7 +15,7 @@ export const STEP_NAME_LENGTH_MAX = 256;
 /** The way out for a workflow in which a wait loses a race, and another wait for its signal follows. */
 export const ONE_WAIT_ADVICE = 'Use a timeout, as in wait("1h"), or call wait once and race that promise again';
 
-/** What the runs of a workflow store, as far as its source shows. */
+/** The steps that the runs of a workflow store, as far as its source shows. */
 export interface WorkflowShape {
   /** The arguments, as a tuple. */
   args: EventType;

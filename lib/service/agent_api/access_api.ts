@@ -1,6 +1,6 @@
 /** The agent's methods for `cell access`: part of `AgentMethods`. */
 
-/** What a person may do. Each level includes the one before it. */
+/** The level of a person's rights. Each level includes the one before it. */
 export type Level = "view" | "deploy" | "admin";
 
 /** The rights of one person, who has one ssh key. */

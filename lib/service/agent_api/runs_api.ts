@@ -29,7 +29,7 @@ export interface RunsApi {
   acceptRunMisfits(service: string, workflows: string): Promise<Misfit[]>; // @remote @idempotent
 }
 
-/** What a worker with workflows tells the agent. */
+/** The methods by which a worker reports its runs to the agent. */
 export interface RunReportApi {
   /** Reports what a drained worker leaves behind. Throws PERMISSION_DENIED unless the caller is that instance's worker. */
   reportLastRuns(instance: string, summary: RunSummary): Promise<void>; // @process @idempotent

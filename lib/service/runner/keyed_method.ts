@@ -15,7 +15,7 @@ type Callable = (...args: unknown[]) => unknown;
 
 /** The user's function behind each wrapper. */
 const wrapped = new WeakMap<object, Callable>();
-/** What the schema says of each served wrapper. */
+/** The schema's facts about each served wrapper. */
 const served = new WeakMap<
   object,
   { readonly name: string; readonly hasStreams: boolean }

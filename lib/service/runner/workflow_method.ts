@@ -1,4 +1,4 @@
-/** What `method({ workflow: true })`, `step`, `sleep` and `signal` do. A service without workflows never loads the engine. */
+/** Implements `method({ workflow: true })`, `step`, `sleep` and `signal`. A service without workflows never loads the engine. */
 import { CellError, MINUTE } from "../../base/mod.ts";
 import { RUNS_FILE } from "../../host/home/mod.ts";
 import { currentCall, DEFAULT_TIMEOUT_MS, outputHold } from "../../rpc/mod.ts";
@@ -19,7 +19,7 @@ import { addMethodOptions } from "./method_options.ts";
 
 type Key = string | number | bigint;
 type StepFunction = (once: string, signal: AbortSignal) => unknown;
-/** Who delivers a call to a workflow. In a test, that is `withContext`. */
+/** The deliverer of a call to a workflow. In a test, that is `withContext`. */
 type EventSource = () => { readonly id: string; readonly scheduledAt?: number } | undefined;
 
 /** The definition of each workflow of this process. Serving it gives it its name and its shape. */

@@ -11,7 +11,7 @@ export interface Companion {
   stop(drained: Promise<void>, graceMs: number): Promise<void>;
 }
 
-/** What a companion knows of its service. */
+/** The facts that a companion gets about its service. */
 export interface CompanionContext {
   /** The service's full name, with its stage. */
   readonly service: string;

@@ -42,7 +42,7 @@ export class ImagesService implements ImagesApi {
     const person = actingPerson();
     await this.kept.holdPackage(service, sha256);
     const manifest = packageManifest(sha256);
-    // Whoever knows a digest can run the image from the cluster's store.
+    // A person who knows a digest can run the image from the cluster's store.
     if (person?.owns(manifest.service) === false) {
       throw new CellError("PERMISSION_DENIED", `reading the images of ${service}: the package is another service's`);
     }

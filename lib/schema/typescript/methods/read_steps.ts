@@ -8,7 +8,7 @@ import type { ReadContext } from "../read_context.ts";
 import { constantValue, definitionOf } from "./constant_values.ts";
 
 const UNKNOWN: EventType = { type: { kind: "unknown" }, types: {} };
-/** What the stored name of each function's step begins with. */
+/** The prefix of a step's stored name, by the function that makes the step. */
 const PREFIXES: { readonly [fn: string]: string } = { step: "", sleep: "sleep ", wait: "wait " };
 
 /**

@@ -1,7 +1,7 @@
 import type { Gated } from "./method_concurrency_limiter.ts";
 
 /** A call of a keyed method, as the queue of its key sees it. */
-export interface WaitingForTurn extends Omit<Gated, "run"> {
+export interface QueuedCall extends Omit<Gated, "run"> {
   readonly isOver: boolean;
   /** The service that has made the call. */
   readonly namedCaller: string | undefined;

@@ -25,7 +25,7 @@ interface Version {
 }
 
 /** The grants of the cluster. */
-export class GrantBook {
+export class GrantStore {
   #timer: Timer | undefined;
 
   constructor(private readonly fleet: Fleet, private readonly log: (line: string) => void) {}
