@@ -12,9 +12,14 @@ Match User ${AGENT_USER}
   AuthorizedKeysCommand ${COMMAND_BINARY} ${KEYS_COMMAND} %t %k
   AuthorizedKeysCommandUser ${AGENT_USER}
 `;
-/** A reload keeps the open connections. An sshd that its socket starts may not be running. */
+/**
+ * Both ways keep the open connections. An sshd that its socket starts may not be running. If it is, a reload ends it on
+ * Debian 13, because it then binds the socket's port itself.
+ */
 const RELOAD = `for unit in ssh sshd; do
-  if systemctl -q is-active $unit; then systemctl reload $unit; break; fi
+  systemctl -q is-active $unit || continue
+  if systemctl -q is-active $unit.socket; then systemctl restart $unit; else systemctl reload $unit; fi
+  break
 done`;
 
 /** The probes of `host_facts.ts` for these steps. */
