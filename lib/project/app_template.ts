@@ -11,7 +11,7 @@ db.run("PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL");
 db.run("CREATE TABLE IF NOT EXISTS notes (id INTEGER PRIMARY KEY, text TEXT NOT NULL)");
 
 export interface Note {
-  /** Cell enforces types and constraints. @minLength 1 @maxLength 200 */
+  /** Cell enforces types and constraints. @maxLength 200 @pattern \\S */
   text: string;
 }
 
@@ -85,7 +85,7 @@ const pageText = (name: string): string =>
   </style>
   <h1>${name}</h1>
   <form>
-    <input name="text" aria-label="Note" placeholder="Write a note" required maxlength="200" autofocus>
+    <input name="text" aria-label="Note" placeholder="Write a note" maxlength="200" autofocus>
     <button>Add</button>
   </form>
   <p role="alert"></p>
@@ -107,8 +107,17 @@ const pageText = (name: string): string =>
 
     form.onsubmit = async (event) => {
       event.preventDefault();
-      await call("addNote", form.elements.text.value);
-      form.reset();
+      const input = form.elements.text;
+      const text = input.value.trim();
+      // Empty the field before the save: a second click then sends nothing, and what is typed meanwhile stays.
+      input.value = "";
+      if (text === "") return;
+      try {
+        await call("addNote", text);
+      } catch (error) {
+        input.value = (text + " " + input.value).trim();
+        throw error;
+      }
       await show();
     };
     addEventListener("unhandledrejection", ({ reason }) => problem.textContent = reason.message);

@@ -85,6 +85,23 @@ export class Tab implements Disposable {
     return await until(find, () => `${selector} to show ${wanted}; it shows ${JSON.stringify(texts)}. ${this.errors}`);
   }
 
+  /** Clicks twice on an element, as a person does. `between` runs after the first click. */
+  async doubleClick(selector: string, between: () => Promise<unknown> = () => Promise.resolve()): Promise<void> {
+    const click = async (clickCount: number): Promise<void> => {
+      const spot = await this.view.evaluate<object>(`((element) => {
+        element.scrollIntoView({ block: "center" });
+        const { x, y, width, height } = element.getBoundingClientRect();
+        return { x: x + width / 2, y: y + height / 2 };
+      })(document.querySelector(${JSON.stringify(selector)}))`);
+      for (const type of ["mousePressed", "mouseReleased"]) {
+        await this.view.cdp("Input.dispatchMouseEvent", { type, button: "left", clickCount, ...spot });
+      }
+    };
+    await click(1);
+    await between();
+    await click(2);
+  }
+
   /** Red, green and blue of the page's CSS variables, as they are in the present scheme. */
   async colours(variables: readonly string[]): Promise<number[][]> {
     const texts = await this.view.evaluate<string[]>(`${JSON.stringify(variables)}.map((name) => {
