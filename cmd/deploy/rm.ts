@@ -23,6 +23,7 @@ export function command(program: Program): AnyCommand {
     examples: [
       ["cell rm hello", "all of it"],
       ["cell rm hello --species a7474d0577529b8c", "one of several"],
+      ["cell rm hello --delete-data", "its files, after its removal"],
       ["cell rm --stage pr-17", "its services, events and keys"],
     ],
     notes: "It is removed from all its nodes, or with --on from one.",
@@ -31,8 +32,8 @@ export function command(program: Program): AnyCommand {
     .option("--species <species>", "only the releases of this species, see `cell status [--all]`", parseSpecies)
     .option("--on <node>", ON_NODE)
     .option("--app <name>", "only this application's (default: this folder's)", parseServiceName)
-    .option("--delete-data", "delete the stage's files in data/, on all nodes")
-    .option("--yes", "do not ask about an application, a key or a secret")
+    .option("--delete-data", "delete the data of a stage or a removed service, on all nodes")
+    .option("--yes", "do not ask about an application, data, a key or a secret")
     .option("--json", "print { services }")
     .action(async (service, options, rm) => {
       const services = await removeNamed(program, service, options, rm);
@@ -62,8 +63,11 @@ async function removeNamed(
     assertAppOptions(rm, ["yes", "delete-data"]);
     return await removeApp(program, service, yes, deleteData);
   }
-  if (app !== undefined || deleteData) {
-    throw new UsageError("--app and --delete-data are for a whole stage: give --stage, and no service");
+  if (app !== undefined) throw new UsageError("--app is for a whole stage: give --stage, and no service");
+  if (deleteData) {
+    if ((species ?? on) !== undefined) throw new UsageError("--delete-data is for all nodes: omit --species and --on");
+    await (await import("./rm_data.ts")).rmData(service, yes);
+    return [service];
   }
   await remove(program, service, { species, on, yes });
   return [service];
@@ -88,7 +92,9 @@ async function removeApp(
     const { rmStage } = await import("./app/rm_stage.ts");
     return await rmStage(program, stage, { app: await appNameOf(operand), deleteData, yes });
   }
-  if (deleteData) throw new UsageError("--delete-data is for a stage. The files of production stay in data/");
+  if (deleteData) {
+    throw new UsageError("--delete-data is for a stage, or for one removed service: cell rm SERVICE --delete-data");
+  }
   const { changeEachService } = await import("./app/each_service.ts");
   return await changeEachService(operand, {
     first: "callers",

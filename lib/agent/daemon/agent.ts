@@ -10,6 +10,7 @@ import { evictStaleAgents } from "../process/mod.ts";
 import { migrateHome } from "../../migration/mod.ts";
 import { StateStore } from "../../state/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
+import { reasonToKeepData } from "../orchestration/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { AgentParts } from "./agent_parts.ts";
 import { assertAtHome, checkBinary, executeAgain } from "./binary_upgrade.ts";
@@ -136,6 +137,12 @@ export class Agent implements AgentProcess {
       ...(await Promise.all([events.eventFindings(), this.parts.runs.runFindings()])).flat(),
       ...cluster.findings(),
     ];
+  }
+
+  async isRemoved(service: string): Promise<boolean> {
+    const { services, kept } = this.parts;
+    const view = (await kept.fleet.loaded())?.view;
+    return view !== undefined && reasonToKeepData(services, view, service) === undefined;
   }
 
   isWantedInBackup(folder: string): boolean {

@@ -2,10 +2,10 @@
 import { closeSync, constants, type Dirent, openSync, readlinkSync, realpathSync } from "node:fs";
 import { lstat, open, opendir } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { errorCode } from "../../base/mod.ts";
 import { isWithin } from "../../host/sandbox/mod.ts";
 import { placesIn, type Start, startsOf } from "../../image/container/mod.ts";
 import { dataFolderOf, isData, isNoiseFolder } from "./data_signs.ts";
+import { unlessChanged } from "./measure_folder.ts";
 
 /** The number of entries that one search reads of one root. It goes by depth, since data seldom lies deep. */
 export const ENTRIES_MAX = 2000;
@@ -14,8 +14,6 @@ const FOLDER_ENTRIES_MAX = 200;
 /** The time of a file lags behind `Date.now` by up to one tick of the kernel's clock. */
 const TICK_MS = 10;
 const SQLITE_HEADER = "SQLite format 3\0";
-/** The program changes its files during the search, and may close them to the agent. */
-const CHANGED: readonly (string | undefined)[] = ["ENOENT", "ENOTDIR", "ELOOP", "EACCES", "ENAMETOOLONG"];
 
 /** A folder with data, and one of its files. Both are absolute paths in the container. */
 export interface UnsavedData {
@@ -101,8 +99,4 @@ async function isSqlite(path: string): Promise<boolean> {
   const start = Buffer.alloc(SQLITE_HEADER.length);
   await file.read(start, 0, start.length, 0);
   return start.toString("latin1") === SQLITE_HEADER;
-}
-
-function unlessChanged(error: unknown): undefined {
-  if (!CHANGED.includes(errorCode(error))) throw error;
 }

@@ -13,6 +13,7 @@ export { hasFullDisk } from "./disk_findings.ts";
 export { askGatewayListener, askGatewayRequests } from "./gateway_requests.ts";
 export { VerificationService } from "./verification_service.ts";
 export { machineUsage } from "./machine_usage.ts";
+export { measureFolder } from "./measure_folder.ts";
 export { type AgentSource, NodeFindings } from "./node_findings.ts";
 export { assertNetworkStarts } from "./setting_findings.ts";
 export { UnsavedDataFindings } from "./unsaved_data_findings.ts";

@@ -5,6 +5,7 @@ import { type KnownFinding, withRule } from "../../service/findings/mod.ts";
 import { type LocalServices, withError } from "../services/mod.ts";
 import { crashFindings } from "./crash_reports.ts";
 import { diskFindings } from "./disk_findings.ts";
+import { DiskUse } from "./disk_use.ts";
 import { FillingDisks } from "./filling_disks.ts";
 import { hungDiskFindings } from "../hung_disks/mod.ts";
 import { programFindings } from "./program_findings.ts";
@@ -30,12 +31,15 @@ export interface AgentSource {
   findings(): Promise<KnownFinding[]>;
   /** Whether the cluster has a backup, and the user has not excluded this folder from it. */
   isWantedInBackup(folder: string): boolean;
+  /** Whether no node has this service, as far as this one knows, so that its files are left over. */
+  isRemoved(service: string): Promise<boolean>;
 }
 
 /** Asks all sources of this node for their findings. */
 export class NodeFindings {
   readonly #gateway = new GatewayFindings();
   readonly #disks = new FillingDisks();
+  readonly #use = new DiskUse((service) => this.agent.isRemoved(service));
   readonly #unsaved: UnsavedDataFindings;
 
   constructor(private readonly local: LocalServices, private readonly agent: AgentSource) {
@@ -48,7 +52,7 @@ export class NodeFindings {
     const { services, network } = this.agent.status();
     const instances = this.local.instances();
     const ofStates = stateFindings(services, instances.map(withError), network);
-    const [ofGateway, ofStore, ofPrograms, ofAgent, ofSecrets = [], gateways, unsaved = [], ofHostPaths, filling] =
+    const [ofGateway, ofStore, ofPrograms, ofAgent, ofSecrets = [], gateways, unsaved = [], ofHostPaths, ofDisks] =
       await Promise
         .all([
           this.#gateway.ask(instances),
@@ -59,7 +63,7 @@ export class NodeFindings {
           answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
           answerWithin(this.#unsaved.of(services.map(({ name }) => name)), SEARCH_MS_MAX),
           hostPathFindings(instances),
-          this.#disks.findings(performance.now()),
+          this.#diskFindings(),
         ]);
     // A stranger's code must not fail this machine's health, or block its upgrade. `cell lend` shows its state.
     const isOfOwner = ({ service }: Finding): boolean => {
@@ -83,11 +87,14 @@ export class NodeFindings {
       ...ofAgent,
       ...ofStore,
       ...ofSecrets,
-      ...diskFindings(),
-      ...hungDiskFindings(),
-      ...filling,
+      ...ofDisks,
       ...gateways === undefined ? [] : await settingFindings(nodeFile(), { isNetworkOn, gateways, ofGateway }),
     ].filter(isOfOwner).map(withRule);
+  }
+
+  async #diskFindings(): Promise<KnownFinding[]> {
+    const filling = await this.#disks.findings(performance.now());
+    return await this.#use.explain([...diskFindings(), ...hungDiskFindings(), ...filling]);
   }
 
   /** See `AgentApi.portNews`. */

@@ -58,6 +58,7 @@ const DESCRIBERS: Describers = {
     ),
   move: (_, service) => changed(service, "a move was requested"),
   takeOverData: (_, service) => changed(service, "its data was taken over on request"),
+  deleteRemovedData: (_, service) => changed(service, "its data was deleted"),
 };
 
 /** The same for the methods that answer with a stream of one item. */

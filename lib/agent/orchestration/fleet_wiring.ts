@@ -18,6 +18,7 @@ import { DataLeases, type DataOptions } from "../copies/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../../state/mod.ts";
 import { FleetArtifacts } from "./orders/fleet_artifacts.ts";
 import { AppsService } from "./applications/apps_service.ts";
+import { RemovedDataService } from "./applications/removed_data_service.ts";
 import { DeployChecks } from "./orders/deploy_checks.ts";
 import { workerVariables } from "./orders/worker_variables.ts";
 import { LocalCommandRedirect } from "./orders/local_command_redirect.ts";
@@ -223,6 +224,7 @@ export class FleetWiring {
       new RollbackService(local, fleet, editor),
       this.#species,
       new AppsService(local, cluster, this),
+      new RemovedDataService(local, this),
       new SecretsService(local, this),
       new GeneratedSecretsService(local, this, new SecretsService(local, this)),
       new ImagesService(this.options.images, this.images, fleet),

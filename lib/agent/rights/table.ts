@@ -190,6 +190,8 @@ const TABLE: Table = {
   pullDataAs: { ...DEPLOY_ONE, notes: () => "its data was downloaded" },
   holdData: DEPLOY_ONE, listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
   pullKey: { ...DEPLOY_ONE, notes: () => "the data of one of its keys was downloaded" },
+  // Another application may have taken the name since the removal, and left its own files.
+  removedData: { ...ADMIN, on: first }, deleteRemovedData: { ...ADMIN, on: first },
   acceptUnrestored: { ...DEPLOY_ONE, notes: () => "it goes on without its restored data" },
 
   // Workflows and events. The names of events belong to no application.

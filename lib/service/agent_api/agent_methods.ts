@@ -26,6 +26,7 @@ import type { NotifyApi } from "./notify_api.ts";
 import type { OpenCallApi } from "./open_call_api.ts";
 import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
+import type { RemovedDataApi } from "./removed_data_api.ts";
 import type { RunReportApi, RunsApi } from "./runs_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
@@ -54,6 +55,7 @@ export type AgentMethods =
   & DataApi
   & DataTransferApi
   & KeysApi
+  & RemovedDataApi
   & UpgradeApi
   & ExecApi
   & ImagesApi

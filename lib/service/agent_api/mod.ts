@@ -48,6 +48,7 @@ export type * from "./verification_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";
 export type * from "./process_counters_api.ts";
+export type * from "./removed_data_api.ts";
 export type * from "./runs_api.ts";
 export type * from "./sandbox_api.ts";
 export * from "./scaling_api.ts";

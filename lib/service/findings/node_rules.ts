@@ -118,14 +118,14 @@ export const NODE_RULES = {
     severity: "warning",
     isPerNode: true,
     meaning: "A disk of the home has little room left, or will be full within a day at its present rate.",
-    advice:
-      "Enlarge the disk, or delete files that you do not need. `cell data SERVICE` shows the size of a service's data.",
+    advice: "Enlarge the disk, or delete files that you do not need. `cell health --all` names the largest folders.",
   },
   "disk-full": {
     severity: "problem",
     fails: "cluster",
     meaning: "A disk of the home has no room, so changes fail and log lines are lost.",
-    advice: "Enlarge the disk, or delete files outside the home. The home's `data` and `keys` cannot be replaced.",
+    advice:
+      "Enlarge the disk, or delete files outside the home or a removed service's data. `cell health --all` names the largest folders. The home's `data` and `keys` cannot be replaced.",
   },
   "disk-read-only": {
     severity: "problem",

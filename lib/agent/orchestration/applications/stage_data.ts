@@ -44,20 +44,28 @@ export async function deleteStageData(
   service: string,
 ): Promise<void> {
   assertUserServiceName(service);
-  const refusal = (why: string) => new CellError("FAILED_PRECONDITION", `deleting data/${service}: ${why}`);
   if (!(await stageData(local, fleet, stageSuffix(service) ?? "")).includes(service)) {
-    if (existsSync(join(dataDirectory(), service))) throw refusal("it belongs to no stage");
+    if (existsSync(join(dataDirectory(), service))) throw refusal(service, "it belongs to no stage");
     return;
   }
+  await deleteUnusedData(local, { fleet, leases }, service);
+}
+
+/** Deletes a service's data on this node once its processes have ended. Throws FAILED_PRECONDITION if it is in use. */
+export async function deleteUnusedData(
+  local: LocalServices,
+  { fleet, leases }: { readonly fleet: Fleet; readonly leases: DataLeases },
+  service: string,
+): Promise<void> {
   const { deployed, core, tasks } = local.supervisor;
   const isInUse = (): boolean =>
     fleet.current(service) !== undefined || deployed.get(service) !== undefined ||
     core.service(service) !== undefined || tasks.has(service);
   if (!await holdsWithin(END_MS_MAX, () => !isInUse(), { intervalMs: POLL_MS })) {
-    throw refusal("its service is still deployed or running");
+    throw refusal(service, "its service is still deployed or running");
   }
   await local.withLock(service, async () => {
-    if (isInUse()) throw refusal("its service was deployed again");
+    if (isInUse()) throw refusal(service, "its service was deployed again");
     if (existsSync(join(copiesFolder(), service))) await (await leases.load()).drop(service, END_MS_MAX);
     const { removeTree } = await import("../../../data/changes/mod.ts");
     const records = [join(home(), "mounts"), join(home(), "disposable")];
@@ -65,4 +73,8 @@ export async function deleteStageData(
       await removeTree(join(folder, service));
     }
   });
+}
+
+function refusal(service: string, why: string): CellError {
+  return new CellError("FAILED_PRECONDITION", `deleting data/${service}: ${why}`);
 }
