@@ -152,12 +152,15 @@ testInBrowser("the page fits a phone, and its text can be read in light and in d
 });
 
 testInBrowser(
-  "failing calls, a crash loop, a lost node and its missing replica are told at the top, with their place",
+  "failing calls, a crash loop, a lost node and its missing replica are told at the top, with their place and advice",
   async () => {
     using tab = await Tab.open(gateway.url, PHONE);
     await tab.shows("h1", /All is well/);
     vps.write("shared/fails", "");
-    await tab.shows("#troubles .bad", /^failingbank fails \d+(\.\d)?% of its calls on vps charge answers DATA_LOSS$/);
+    await tab.shows(
+      "#troubles .bad",
+      /^failingbank fails \d+(\.\d)?% of its calls on vps charge answers DATA_LOSSRead cell logs bank\. After a deploy, cell rollback bank goes back\.$/,
+    );
     await tab.shows("#calls .arrow.bad");
     await tab.shows("[data-node=vps] .place.bad", /bank/);
     await tab.shows("head title", /^1 problem/);
@@ -174,6 +177,8 @@ testInBrowser(
     await tab.shows("#troubles .bad", /Node vps has failed.*It ran bank/);
     await tab.shows("#troubles .bad", /bank misses 1 of 1 replica on vps vps is missing/);
     await tab.shows(".node.bad", /vps/);
+    expect(await tab.shows("#troubles li:first-child")).toContain("Node vps has failed");
+    expect(await tab.texts("#troubles li:first-child .advice code")).toEqual(["cell members remove vps"]);
     expect(tab.errors).toEqual([]);
   },
 );

@@ -6,6 +6,7 @@ import type { Status } from "../../lib/gateway/role_api.ts";
 import { TRACES_BURST } from "../../lib/rpc/recording/trace_sampler.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { PHONE, Tab, testInBrowser } from "./clients/browser.ts";
+import { click, enter } from "./clients/controls.ts";
 import { FREE_PORTS } from "./test_gateway.ts";
 import { BANK, MARKUP, SHOP, WEB } from "./traced_shop.ts";
 
@@ -84,23 +85,6 @@ test("headers of a client add no traces to the sample, and a command's call begi
   expect((await traces()).slowest.filter(({ name }) => name === "streams").length).toBeWithin(1, most + 1);
 });
 
-/** Gives a control a value, as a choice or a paste does. A word stands for the field of that name. */
-async function enter(tab: Tab, values: Record<string, string>): Promise<void> {
-  for (const [name, value] of Object.entries(values)) {
-    const selector = name.startsWith("#") ? name : `[data-name=${name}]`;
-    await until(async () => (await tab.texts(selector)).length > 0, selector);
-    await tab.view.evaluate(`((control) => {
-      control.focus();
-      control.value = ${JSON.stringify(value)};
-      control.dispatchEvent(new Event("input", { bubbles: true }));
-    })(document.querySelector("${selector}"))`);
-  }
-}
-
-async function click(tab: Tab, selector: string): Promise<void> {
-  await tab.view.evaluate(`document.querySelector("${selector}").click()`);
-}
-
 testInBrowser(
   "the form calls with typed fields, keeps its input through new types, and leads to the trace",
   async () => {
@@ -159,6 +143,87 @@ testInBrowser("the form sends several arguments, JSON and a stream, and stops a 
   expect(tab.errors).toEqual([]);
 });
 
+testInBrowser("the form shows an error alone: without null, and without the result of an earlier call", async () => {
+  using tab = await Tab.open(`${url}/#/shop`);
+  const call = async (values: Record<string, string>, selector: string, wanted: RegExp): Promise<void> => {
+    await enter(tab, values);
+    await click(tab, "#call-send");
+    await tab.shows(selector, wanted);
+  };
+  await call({ item: "lamp", count: "0", tags: "[]" }, "#call-result header", /^OUT_OF_RANGE/);
+  expect(await tab.texts("#call-result :is(.failure, pre)")).toEqual(["lamp"]);
+  await call({ count: "1" }, "#call-result header", /^OK/);
+  await call({ tags: "[oops" }, "#call-form .failure", /^tags is no JSON/);
+  expect(await tab.texts("#call-result")).toEqual(["The result appears here."]);
+  await call({ tags: "[]" }, "#call-result header", /^OK/);
+  // The browser itself refuses an empty number.
+  await call({ count: "" }, "#call-result", /^The result appears here/);
+});
+
+testInBrowser("edits of the JSON go back into the fields, or else stay", async () => {
+  using tab = await Tab.open(`${url}/#/shop`);
+  await tab.view.cdp("Emulation.setTimezoneOverride", { timezoneId: "Asia/Tokyo" });
+  await enter(tab, { item: "old", count: "1", note: "old" });
+  await click(tab, "#call-json");
+  const order = {
+    item: "lamp",
+    count: 3,
+    size: "large",
+    isGift: true,
+    due: "2030-01-02T00:00:00.000Z",
+    coupon: null,
+    address: { city: "Ulm", zip: 89073 },
+    tags: ["a"],
+  };
+  for (const body of ['{"item": "lamp"', JSON.stringify({ ...order, colour: 1 }), '{"size": "huge"}']) {
+    await enter(tab, { "#call-body": body });
+    await click(tab, "#call-json");
+    await tab.shows("#call-form .failure", /^The fields cannot hold this JSON/);
+    expect(await tab.view.evaluate<string>('document.querySelector("#call-body").value')).toBe(body);
+  }
+  await enter(tab, { "#call-body": JSON.stringify(order) });
+  await click(tab, "#call-json");
+  expect(await tab.view.evaluate<string>('document.querySelector("[data-name=item]").value')).toBe("lamp");
+  await click(tab, "#call-send");
+  expect(JSON.parse(await tab.shows("#call-result pre", /Ulm/))).toEqual(order);
+
+  await enter(tab, { "#call-method": "list", first: "1" });
+  await click(tab, "#call-json");
+  await enter(tab, { "#call-body": '{"first": 9007199254740993, "rest": [1]}' });
+  await click(tab, "#call-json");
+  await click(tab, "#call-send");
+  await tab.shows("#call-result pre", /^"9007199254740993,usual,1"$/);
+  expect(tab.errors).toEqual([]);
+});
+
+testInBrowser("a double click calls once, even if the answer comes before the second click", async () => {
+  using tab = await Tab.open(`${url}/#/shop`);
+  await enter(tab, { "#call-method": "streams" });
+  await tab.doubleClick("#call-send", () => tab.shows("#call-result header", /^OK/));
+  await enter(tab, { "#call-method": "list", first: "7" });
+  await tab.shows("#call-result header", /^OK/);
+  await click(tab, "#call-send");
+  await tab.shows("#call-result pre", /7,usual/);
+  expect(tab.requests.filter((request) => request.includes("/shop/streams"))).toHaveLength(1);
+});
+
+testInBrowser("failed traces are listed alone on request, with their messages as text", async () => {
+  const order = { item: MARKUP, count: 0, size: "small", isGift: false, coupon: null, tags: [] };
+  expect((await fetch(`${url}/shop/buy`, { method: "POST", body: JSON.stringify(order) })).ok).toBe(false);
+  using tab = await Tab.open(url);
+  await tab.shows("#trace-list button:not(:has(em))");
+  await click(tab, "#trace-failed");
+  await until(async () => (await tab.texts("#trace-list button:not(:has(em))")).length === 0, "only failed traces");
+  expect(await tab.texts("#trace-list .step-message")).toContain(MARKUP);
+  await tab.view.evaluate(
+    '[...document.querySelectorAll("#trace-list button")].find((one) => /onerror/.test(one.textContent)).click()',
+  );
+  expect(await tab.shows("#waterfall .step-message", /onerror/)).toBe(MARKUP);
+  expect(await tab.texts("img")).toEqual([]);
+  await click(tab, "#trace-failed");
+  await tab.shows("#trace-list button:not(:has(em))");
+});
+
 test("forms need the right to call, and no other site gets forms or traces", async () => {
   const statusOf = async (path: string, headers: Record<string, string> = {}): Promise<number> =>
     (await fetch(`${url}/_cell/${path}`, { method: path === "traces" ? "GET" : "POST", headers })).status;
@@ -190,5 +255,6 @@ test("each failed request has a trace under its id, in which a callee that is aw
     }, `the trace ${id}`);
     expect(rows.slice(0, 2).map(({ name, work }) => `${name} ${work?.node}`)).toEqual(["GET /pay pi", "buy pi"]);
     expect(rows.at(-1)).toMatchObject({ depth: 2, name: "charge", work: null, waits: [{}] });
+    expect(rows.at(-1)!.message).toContain("bank");
   }
 });

@@ -256,8 +256,9 @@ test("a stopped service is a finding when requests miss it, and so is one that r
   expect(scene.findings()).toEqual([]);
   scene.missed.add("hello");
   expect(scene.findings()).toEqual([
-    "bad: hello is stopped, and requests need it [pi] cell restart hello starts it again",
+    "bad: hello is stopped, and requests need it [pi]",
   ]);
+  expect(scene.overview().findings[0]!.advice).toBe("Run `cell restart hello`.");
   expect(scene.run(10, { pi: busy({ FAILED_PRECONDITION: { 15: 5 } }), vps: () => fakeReport([]) }).findings())
     .toEqual(["warn: hello refuses nearly all calls [pi] greet answers FAILED_PRECONDITION"]);
 });

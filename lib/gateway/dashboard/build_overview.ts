@@ -1,5 +1,6 @@
 import type { CatalogInstance, KeptService } from "../../service/agent_api/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
+import { adviceFor, FINDING_RULES } from "../../service/findings/mod.ts";
 import type { Work } from "../../service/inspect/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
 import { callRows, methodRows, ratesOf } from "./call_rows.ts";
@@ -52,7 +53,8 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
 
   const ofStates = [
     ...perNode.flatMap(({ facts, places }) => nodeFindings(facts, places))
-      .filter(({ service }) => service === undefined || maySee(service)),
+      .filter(({ service }) => service === undefined || maySee(service))
+      .map((finding) => maySee(NUCLEUS) ? finding : withoutDiskUse(finding)),
     ...[...kept.values()].flatMap(placementFindings),
     ...names.filter((name) => sources.missed.has(name))
       .flatMap((name) => stopFindings(name, places.get(name) ?? [], kept.get(name))),
@@ -63,7 +65,11 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
     ...names.flatMap((name) =>
       callFindings(name, { now: now.get(name) ?? [], lately: lately.get(name) ?? [] }, sources.usualP99Micros(name))
     ),
-  ].sort((a, b) => Number(b.severity === "problem") - Number(a.severity === "problem"));
+  ].map((finding) => ({
+    ...finding,
+    advice: adviceFor({ ...finding, ...finding.nodes[0] && { node: finding.nodes[0] } }),
+  }))
+    .sort((a, b) => rankOf(a) - rankOf(b));
 
   const services = names.map((name) =>
     serviceRow(name, {
@@ -85,10 +91,23 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   };
 }
 
+/** Puts causes before their effects: outages of nodes, then problems and then warnings, each with those of nodes first. */
+function rankOf({ code, severity, service }: ClusterFinding): number {
+  if (code === "node-failed") return 0;
+  if (code === "node-silent") return 1;
+  return (severity === "problem" ? 2 : 4) + Number(service !== undefined);
+}
+
 /** Whether visitors fail for a cause that another problem of the service names. */
 function isExplained({ code, service }: ClusterFinding, findings: readonly ClusterFinding[]): boolean {
   return code === "site-failing" &&
     findings.some((other) => other.service === service && other.severity === "problem" && other.code !== code);
+}
+
+/** The text of a disk's finding names the services that fill it, which not every viewer may see. */
+function withoutDiskUse(finding: ClusterFinding): ClusterFinding {
+  const { code } = finding;
+  return code === "disk-filling" || code === "disk-full" ? { ...finding, text: FINDING_RULES[code].meaning } : finding;
 }
 
 interface ServiceParts {

@@ -1,4 +1,4 @@
-import { groupOf, latestOfEachGroup } from "../../rpc/recording/mod.ts";
+import { groupOf, isFailure, latestOfEachGroup } from "../../rpc/recording/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import { isWait, type JoinedStep, joinSteps } from "./join_steps.ts";
 import type { CollectedSpan } from "./span_collector.ts";
@@ -41,9 +41,15 @@ export function slowestOf(traces: readonly Trace[], service: string | undefined)
   return [...new Set([...latest, ...latestOfEachGroup(all, LISTED_FAILED_OR_SLOW_MAX)])].sort(slowestFirst);
 }
 
+/** Whether any step of a trace has failed. */
+export function hasFailed({ rows }: Trace): boolean {
+  return rows.some(({ code }) => isFailure(code));
+}
+
 function traceOf(root: CollectedSpan, children: ReadonlyMap<string | null, readonly CollectedSpan[]>): Trace {
   const rows: TraceRow[] = [];
   let isCut = false;
+  let request = root.request;
   const add = ({ span, wait, handler }: JoinedStep, depth: number, offsetMs: number): void => {
     isCut ||= rows.length === ROWS_MAX;
     if (isCut) return;
@@ -61,7 +67,10 @@ function traceOf(root: CollectedSpan, children: ReadonlyMap<string | null, reado
       .map(({ startMs, durationMs }) => ({ offsetMs: Math.max(0, offsetMs + startMs - span.startMs), durationMs }));
     const fromMs = wait === undefined ? offsetMs : waits[0]!.offsetMs;
     const durationMs = span.durationMs + (offsetMs - fromMs);
-    rows.push({ depth, kind, service: inner.service, name, code, offsetMs: fromMs, durationMs, work, waits });
+    // The handler knows more than its caller, which may be an outsider or a gateway.
+    const message = code === "OK" ? null : inner.message ?? span.message ?? null;
+    request ??= inner.request;
+    rows.push({ depth, kind, service: inner.service, name, code, message, offsetMs: fromMs, durationMs, work, waits });
     const nested = inner === span ? below : children.get(inner.id) ?? [];
     // A row has at most three of these spans.
     for (const step of joinSteps(nested.slice(0, 3 * ROWS_MAX))) {
@@ -72,7 +81,9 @@ function traceOf(root: CollectedSpan, children: ReadonlyMap<string | null, reado
   const { id, kind, service, name, startMs, isStream } = root;
   const durationMs = Math.max(...rows.map((row) => row.durationMs));
   const code = rows.find((row) => row.code !== "OK")?.code ?? "OK";
-  return { summary: { id, kind, service, name, startMs, isStream, durationMs, code, steps: rows.length }, rows, isCut };
+  const message = rows.find((row) => row.message !== null)?.message ?? null;
+  const summary = { id, kind, service, name, startMs, isStream, durationMs, code, message, steps: rows.length };
+  return { summary, rows, isCut, request: request ?? (kind === "request" ? id : null) };
 }
 
 /**

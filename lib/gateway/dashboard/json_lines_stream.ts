@@ -2,11 +2,13 @@
 export interface LineSource extends Disposable {
   /** The next line; undefined for none this time. */
   next(): object | undefined;
+  /** Whether the line that `next` has just given is the last. @default never */
+  isDone?(): boolean;
 }
 
 /**
- * Returns a response that streams JSON lines: the first at once, then one every `everyMs`, until the client leaves or
- * one of `endings` aborts. Lines are skipped while the client does not read.
+ * Returns a response that streams JSON lines: the first at once, then one every `everyMs`, until the source is done,
+ * the client leaves or one of `endings` aborts. Lines are skipped while the client does not read.
  */
 export function jsonLinesStream(source: LineSource, everyMs: number, endings: readonly AbortSignal[]): Response {
   const encoder = new TextEncoder();
@@ -20,7 +22,9 @@ export function jsonLinesStream(source: LineSource, everyMs: number, endings: re
       const send = (): void => {
         try {
           const line = (controller.desiredSize ?? 0) > 0 ? source.next() : undefined;
-          if (line !== undefined) controller.enqueue(encoder.encode(`${JSON.stringify(line)}\n`));
+          if (line === undefined) return;
+          controller.enqueue(encoder.encode(`${JSON.stringify(line)}\n`));
+          if (source.isDone?.()) close();
         } catch (error) {
           end();
           controller.error(error);

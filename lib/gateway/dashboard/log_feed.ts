@@ -1,7 +1,8 @@
 import type { LogQuery, Member, RemoteLogLine } from "../../service/agent_api/mod.ts";
-import { CONTROLS, escapeControl, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { MS, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
+import { logRowOf, wordsOf } from "./log_rows.ts";
 import type { LogBatch, LogRow } from "./overview_types.ts";
 
 /** The interval at which batches of log lines are sent to the dashboard. */
@@ -10,13 +11,14 @@ export const BATCH_MS = 250 * MS;
 export const BATCH_ROWS_MAX = 250;
 /** The maximum number of logs that one page follows. Each service has one log per node. */
 export const FOLLOWED_MAX = 48;
-/** The number of past lines that each log starts with. With a filter, `LAST_LINES_FILTERED` are searched. */
+/**
+ * The number of past lines that each log starts with, so that it overlaps with the page's search (`log_search.ts`). With
+ * a filter, `LAST_LINES_FILTERED` are read.
+ */
 const LAST_LINES = 40;
 const LAST_LINES_FILTERED = 2000;
-const TEXT_LENGTH_MAX = 2000;
 /** A log that could not be followed is tried again after this time. */
 const RETRY_MS = 3 * SECOND;
-const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
 
 /** The lines that a page wants. */
 export interface LogFilter {
@@ -51,7 +53,7 @@ export class LogFeed implements Disposable {
   #batches = 0;
 
   constructor(private readonly source: LogSource, private readonly filter: LogFilter) {
-    this.#words = filter.match.toLowerCase().split(/\s+/).filter((word) => word !== "" && word !== "-");
+    this.#words = wordsOf(filter.match);
   }
 
   /** The lines since the last batch. `nowMs` is monotonic. */
@@ -114,16 +116,13 @@ export class LogFeed implements Disposable {
     followed.retryAtMs = nowMs + RETRY_MS;
   }
 
-  #add(node: string, { instance, time, stream, text: raw }: RemoteLogLine): void {
-    const plain = Bun.stripANSI(raw);
+  #add(node: string, line: RemoteLogLine): void {
     if (this.#words.length > 0) {
-      const searched = `${node} ${instance} ${stream} ${plain}`.toLowerCase();
+      const searched = `${node} ${line.instance} ${line.stream} ${Bun.stripANSI(line.text)}`.toLowerCase();
       const fits = (word: string) => word.startsWith("-") ? !searched.includes(word.slice(1)) : searched.includes(word);
       if (!this.#words.every(fits)) return;
     }
-    const cut = plain.length > TEXT_LENGTH_MAX ? `${plain.slice(0, TEXT_LENGTH_MAX).toWellFormed()}…` : plain;
-    const text = cut.replaceAll("\t", "  ").replace(CONTROL, escapeControl);
-    if (this.#rows.push({ time: time.getTime(), node, instance, stream, text }) >= 2 * BATCH_ROWS_MAX) this.#trim();
+    if (this.#rows.push(logRowOf(node, line)) >= 2 * BATCH_ROWS_MAX) this.#trim();
   }
 
   #trim(): void {

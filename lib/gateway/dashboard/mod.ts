@@ -13,6 +13,9 @@
  * `/_cell/logs` sends the log lines of all nodes. The page reads them with `fetch`, because an EventSource cannot send
  * a token. Both contain only the services that the token may see. The page's files hold no data and need no token.
  *
+ * **Past log lines are searched on the nodes** (`log_search.ts`). The page asks for the newest that match, and for older
+ * ones on request. The search and the stream overlap, and `page/log_lines.ts` shows a line that both give once.
+ *
  * **Traces are collected only while a page requests them** (`serve_traces.ts`). Each process records a few spans
  * (`lib/rpc/recording`). `span_collector.ts` keeps the latest ones of all nodes, and `build_traces.ts` joins those that
  * a token may see.

@@ -26,6 +26,8 @@ export interface ClusterFinding extends Finding {
    * node has reported the finding as a sentence.
    */
   headline?: string;
+  /** What to do, with commands in backticks. */
+  advice?: string | undefined;
   /** Set if the service has replicas, and all the missing ones are starting. */
   isStarting?: true;
 }
@@ -110,7 +112,7 @@ export interface CallRow extends Rates {
   level: Level;
 }
 
-/** The cluster at one moment. Lists are sorted by name, and findings by severity. */
+/** The cluster at one moment. Lists are sorted by name, and findings by `rankOf`. */
 export interface Overview {
   /** The calls of the user's services. */
   total: Rates;
@@ -157,4 +159,16 @@ export interface LogBatch {
   skipped: number;
   /** Logs that are not followed because there are too many. */
   unfollowed: number;
+}
+
+/** The last line of `/_cell/log-search`. Empty objects come before it while the nodes search. */
+export interface LogAnswer {
+  /** The newest lines that match, oldest first. None is missing between them. */
+  rows: LogRow[];
+  /** The `until` of the search for older lines; null if there are none. */
+  older: number | null;
+  /** The latest time before which a searched log has lost lines; null if none has. */
+  keptSince: number | null;
+  /** Says of each node that gave no lines why. */
+  missing: string[];
 }

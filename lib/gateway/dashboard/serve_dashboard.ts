@@ -1,6 +1,5 @@
 import { extname } from "node:path";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
-import { assertServiceName } from "../../host/home/mod.ts";
 import { RECENT_MS_MAX } from "../../service/inspect/mod.ts";
 import type { Gateway, StartedPart } from "../context/mod.ts";
 import { assertObserves, type Grant } from "../access/mod.ts";
@@ -11,17 +10,18 @@ import { InventoryFeed } from "./inventory_feed.ts";
 import type { Inventory } from "./inventory_types.ts";
 import { jsonLinesStream, type LineSource } from "./json_lines_stream.ts";
 import { BATCH_MS, LogFeed } from "./log_feed.ts";
-import type { LiveLine, Overview } from "./overview_types.ts";
+import { logFilterOf, pageSearchOf } from "./log_query.ts";
+import { searchAllLogs } from "./log_search.ts";
+import type { LiveLine, LogAnswer, Overview } from "./overview_types.ts";
 import { ServiceHistory, STEP_MS } from "./service_history.ts";
 
-/** The maximum number of open dashboard streams. Each page uses two. */
+/** The maximum number of open dashboard streams. Each page uses two, and a third while it searches. */
 const STREAMS_MAX = 64;
 /** The maximum number of streams per token, so that one token cannot use them all. */
 const STREAMS_PER_GRANT_MAX = 32;
 const SHARED_MS = SECOND / 2;
 /** How long a first line waits for the inventory, so that the cards do not move once they are drawn. */
 const FIRST_INVENTORY_MS_MAX = SECOND / 4;
-const MATCH_LENGTH_MAX = 200;
 /** A quiet log sends an empty batch this often, so that proxies keep the stream open. */
 const QUIET_MS_MAX = 10 * SECOND;
 const TYPES: { readonly [extension: string]: string } = {
@@ -58,7 +58,7 @@ export function serveDashboard(gateway: Gateway, poller: ClusterPoller): Started
       streams.delete(place);
       source[Symbol.dispose]();
     };
-    return jsonLinesStream({ next: source.next, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
+    return jsonLinesStream({ ...source, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
   };
 
   // Pages with the same token share an overview, because building one blocks the gateway's calls.
@@ -103,21 +103,14 @@ export function serveDashboard(gateway: Gateway, poller: ClusterPoller): Started
     return stream(grant, SECOND, () => live(grant));
   });
   routes.get("/_cell/logs", ({ env: { grant }, req }) => {
-    assertObserves(grant);
-    const { service, match = "" } = req.query();
-    if (service !== undefined) assertServiceName(service);
-    if (service !== undefined && !grant.maySee(service)) {
-      throw new CellError("PERMISSION_DENIED", `this token is not for the service ${service}`);
-    }
-    if (match.length > MATCH_LENGTH_MAX) {
-      throw new CellError(
-        "INVALID_ARGUMENT",
-        `match: expected at most ${MATCH_LENGTH_MAX} characters, found ${match.length}`,
-      );
-    }
+    const filter = logFilterOf(req.query(), grant);
     if (req.raw.method === "HEAD") return new Response();
-    const maySee = (name: string) => grant.maySee(name);
-    return stream(grant, BATCH_MS, () => batchesOf(new LogFeed(poller, { service, match, maySee })));
+    return stream(grant, BATCH_MS, () => batchesOf(new LogFeed(poller, filter)));
+  });
+  routes.get("/_cell/log-search", ({ env: { grant }, req }) => {
+    const search = pageSearchOf(req.query(), grant);
+    if (req.raw.method === "HEAD") return new Response();
+    return stream(grant, BATCH_MS, () => answerOf((signal) => searchAllLogs(poller, search, signal)));
   });
   return { methods: { recentRequests: () => inventories.recentRequests() } };
 }
@@ -132,6 +125,14 @@ function batchesOf(feed: LogFeed): LineSource {
     return batch;
   };
   return { next, [Symbol.dispose]: () => feed[Symbol.dispose]() };
+}
+
+/** Sends empty lines until the answer is there, because proxies close a connection that is quiet during a long search. */
+function answerOf(search: (signal: AbortSignal) => Promise<LogAnswer>): LineSource {
+  const ending = new AbortController();
+  let answer: LogAnswer | undefined;
+  void search(ending.signal).then((found) => answer = found);
+  return { next: () => answer ?? {}, isDone: () => answer !== undefined, [Symbol.dispose]: () => ending.abort() };
 }
 
 function pageFile(files: ReadonlyMap<string, string>, name: string): Response {

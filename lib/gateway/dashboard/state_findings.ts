@@ -128,6 +128,5 @@ export function stopFindings(
 ): ClusterFinding[] {
   if (!(kept?.isStopped ?? places.every(({ state }) => state === "stopped"))) return [];
   const nodes = places.map(({ node }) => node);
-  const text = `cell restart ${service} starts it again`;
-  return [judged("service-stopped", "is stopped, and requests need it", { service, nodes, text })];
+  return [judged("service-stopped", "is stopped, and requests need it", { service, nodes })];
 }

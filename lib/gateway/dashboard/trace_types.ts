@@ -14,6 +14,8 @@ export interface TraceRow extends Interval {
   readonly service: string;
   readonly name: string;
   readonly code: string;
+  /** The message of the step's error; null if it has none. */
+  readonly message: string | null;
   /** The time inside the service; null if only its caller has recorded the step. */
   readonly work: Interval & { readonly instance: string; readonly node: string } | null;
   /** The times in which the caller had no instance of the service to go to. */
@@ -21,7 +23,7 @@ export interface TraceRow extends Interval {
 }
 
 /** A trace in the list. It has the name of its first step, the duration of its longest, and its first error. */
-export interface TraceSummary extends Pick<TraceRow, "kind" | "service" | "name" | "code" | "durationMs"> {
+export interface TraceSummary extends Pick<TraceRow, "kind" | "service" | "name" | "code" | "message" | "durationMs"> {
   readonly id: string;
   /** The start time, in epoch milliseconds. */
   readonly startMs: number;
@@ -35,6 +37,8 @@ export interface Trace {
   /** Each step is followed by the steps that it has caused. */
   readonly rows: readonly TraceRow[];
   readonly isCut: boolean;
+  /** The id that the trace's request has in log lines; null if it began otherwise. */
+  readonly request: string | null;
 }
 
 /** The answer of `/_cell/traces`. */

@@ -104,7 +104,7 @@ export class CallHandler {
       result = await this.clients.clientOf(service).call(name, args, options);
     } catch (thrown) {
       const error = forClient(thrown, target);
-      span?.end(error.code);
+      span?.end(error.code, error.message);
       throw error;
     } finally {
       this.#inFlight--;
@@ -142,7 +142,7 @@ export class CallHandler {
     } catch (thrown) {
       const error = http === undefined ? toCellError(thrown) : siteError(toCellError(thrown), service);
       const isOutage = error.code === "UNAVAILABLE" || error.code === "DEADLINE_EXCEEDED";
-      if (isOutage) this.recorder.recordOutage(request, waited(error.code));
+      if (isOutage) this.recorder.recordOutage(request, { ...waited(error.code), message: error.message });
       throw error;
     }
     const wait = performance.now() - startedAtMs < WAIT_MS_MIN ? undefined : waited();

@@ -28,7 +28,7 @@ export function readCallHeaders(
   const chosenId = grant.observes ? headers.get("cell-trace") : null;
   const recorded = recorder.ofCall(request, { service, name, isStream, chosenId, wait }, options);
   if (recorded === undefined || span === undefined) return { options, span: span ?? recorded };
-  return { options, span: { end: (code) => (span.end(code), recorded.end(code)) } };
+  return { options, span: { end: (code, message) => (span.end(code), recorded.end(code, message)) } };
 }
 
 function timeoutMsOf(text: string): number {

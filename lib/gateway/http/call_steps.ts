@@ -16,7 +16,6 @@ import { causedBy, exampleBody, HttpError } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { nestedError, unstartedError, withoutQuotes } from "./outage_errors.ts";
 import type { StreamSlot } from "./service_clients.ts";
-import { type Span } from "../../rpc/mod.ts";
 
 const codecs = new WeakMap<Method, MethodCodec>();
 
@@ -39,7 +38,7 @@ export interface Target {
 /** The options that a request's headers give its call, and the gateway's span of it. */
 export interface CallContext {
   readonly options: RemoteCallOptions;
-  readonly span: Pick<Span, "end"> | undefined;
+  readonly span: { end(code: Code | undefined, message?: string): void } | undefined;
 }
 
 /** A call that takes or gives a stream. */

@@ -61,17 +61,17 @@ export class RequestRecorder {
     const name = PLAIN_METHOD.test(wait.name) ? wait.name : "*";
     const span = new RequestSpan(requestIdOf(request), () => headOf(wait.service, name, false), wait.startedAtMs);
     span.addStep({ ...wait, name });
-    span.end(wait.code);
+    span.end(wait.code, wait.message);
     request[SPAN] = span;
   }
 
   /** Gives a failed trace to a request that Cell has answered with a 5xx, also if it has made no call. */
-  recordFailure(request: TracedRequest, service: string, status: number): void {
+  recordFailure(request: TracedRequest, service: string, status: number, reason: string): void {
     if (this.mode === "off") return;
     const code = status === 503 ? "UNAVAILABLE" : "INTERNAL";
-    if (request[SPAN] !== undefined) return request[SPAN].fail(code);
+    if (request[SPAN] !== undefined) return request[SPAN].fail(code, reason);
     const target = request.url.replace(/^\w+:\/\/[^/]*/, "");
-    new RequestSpan(requestIdOf(request), () => siteHeadOf(service, request, target)).end(code);
+    new RequestSpan(requestIdOf(request), () => siteHeadOf(service, request, target)).end(code, reason);
   }
 
   #samples(service: string): boolean {

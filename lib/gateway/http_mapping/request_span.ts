@@ -15,6 +15,7 @@ export class RequestSpan implements StepOwner {
   #recorded: OpenSpan | undefined;
   #steps: Step[] | undefined;
   #failure: Code | undefined;
+  #message: string | undefined;
   #hasEnded = false;
 
   /** `head` is a function because most requests never need it. */
@@ -36,14 +37,16 @@ export class RequestSpan implements StepOwner {
   }
 
   /** Makes the request a failed one, even if its call succeeds or is cancelled. A call's own error stays. */
-  fail(code: Code): void {
+  fail(code: Code, message: string): void {
     if (this.#failure !== undefined) return;
     this.#failure = code;
+    this.#message = message;
     if (this.#hasEnded) this.end(code);
   }
 
   /** Ends the span. `callCode` is undefined for a success. */
-  end(callCode: Code | undefined): void {
+  end(callCode: Code | undefined, message?: string): void {
+    this.#message ??= message;
     this.#hasEnded = true;
     if (isFailure(callCode ?? "OK")) this.#failure = callCode;
     const code = this.#failure ?? callCode;
@@ -53,6 +56,6 @@ export class RequestSpan implements StepOwner {
       if (!admitsLate({ ...head, code: code ?? "OK", durationMs })) return;
       this.#recorded = OpenSpan.late(head, this.id, this.startedAtMs, this.#steps);
     }
-    this.#recorded?.end(code);
+    this.#recorded?.end(code, this.#message);
   }
 }

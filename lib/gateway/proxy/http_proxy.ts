@@ -139,7 +139,7 @@ export class HttpProxy {
       // The error of a typed call is an ordinary answer, which its client can handle.
       const isTyped = response.headers.get("content-type")?.startsWith("application/json");
       this.#failures.add(request, service, reason, status, isTyped ? "info" : "warn");
-      this.options.recorder.recordFailure(request, service, status);
+      this.options.recorder.recordFailure(request, service, status, reason);
     }
     return withSiteHeaders(withIdOnPage(response, request, id), site?.settings);
   }
@@ -330,10 +330,10 @@ export class HttpProxy {
     const recorded = this.options.recorder.ofSite(request, service, head.target, options);
     if (asked.affinity !== undefined) options.affinity = asked.affinity;
     server.timeout(request, 0);
-    return new ProxyCall(lane.client, method, options, (code) => {
+    return new ProxyCall(lane.client, method, options, (code, message) => {
       this.#lanes.release(lane);
       span?.end(code);
-      recorded?.end(code);
+      recorded?.end(code, message);
     });
   }
 

@@ -14,7 +14,7 @@ export interface ClientStream {
   items(): AsyncIterable<unknown>;
 }
 
-/** One call of a proxy method. `onEnd` runs once, with the code of the error if the call has failed. */
+/** One call of a proxy method. `onEnd` runs once, with the code and message of the error if the call has failed. */
 export class ProxyCall<Item> {
   /** Whether `finish` was called, so that the response is complete. */
   isFinished = false;
@@ -25,7 +25,7 @@ export class ProxyCall<Item> {
     private readonly client: RemoteService,
     private readonly method: string,
     private readonly options: RemoteCallOptions,
-    private readonly onEnd: (code: Code | undefined) => void,
+    private readonly onEnd: (code: Code | undefined, message?: string) => void,
   ) {}
 
   /** Makes the call, and resolves to its first item. */
@@ -84,13 +84,13 @@ export class ProxyCall<Item> {
 
   readonly #onError = (thrown: unknown): never => {
     const error = toCellError(thrown);
-    this.#end(error.code);
+    this.#end(error.code, error.message);
     throw error;
   };
 
-  #end(code: Code | undefined): void {
+  #end(code: Code | undefined, message?: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.onEnd(code);
+    this.onEnd(code, message);
   }
 }

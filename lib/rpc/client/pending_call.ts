@@ -1,4 +1,4 @@
-import { CellError, type Code, withReason } from "../../base/mod.ts";
+import { CellError, withReason } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { CANCEL_LATE, CANCEL_OVERTAKEN, type Priority } from "../../net/wire/mod.ts";
 import { type ActiveCall, type Child, currentTurns, outsideCalls, runAs } from "../server/mod.ts";
@@ -356,17 +356,19 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     if (this.timedAt !== UNOBSERVED) this.client.observer!.onEnd(this, error);
     this.client.forget(this);
     this.span?.end(error?.code);
-    if (this.parent !== undefined) this.record(this.parent, error?.code);
+    if (this.parent !== undefined) this.record(this.parent, error);
     this.onOver?.(error);
     return true;
   }
 
   /** Ends the dashboard span of a nested call, or else leaves its times with the parent. */
-  private record(parent: ActiveCall, code: Code | undefined): void {
-    if (this.recorded !== undefined) return this.recorded.end(code);
+  private record(parent: ActiveCall, error: CellError | undefined): void {
+    const code = error?.code;
+    const message = error?.message;
+    if (this.recorded !== undefined) return this.recorded.end(code, message);
     const { client: { service }, name, madeAt: startedAtMs } = this;
     const id = readTraceparent(this.span?.traceparent)?.spanId;
-    parent.addStep({ kind: "call", id, service, name, startedAtMs, endedAtMs: performance.now(), code });
+    parent.addStep({ kind: "call", id, service, name, startedAtMs, endedAtMs: performance.now(), code, message });
   }
 
   private limit(timeoutMs: number): void {

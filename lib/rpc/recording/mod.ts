@@ -25,6 +25,7 @@ export {
   OpenSpan,
   type RecordedSpan,
   SPAN_ID,
+  SPAN_MESSAGE_MAX,
   type SpanHead,
   SPANS_PER_PROCESS_MAX,
   spansAfter,

@@ -16,10 +16,12 @@ export const LATE_SPANS_BURST = 100;
 const LATE_SPANS_PER_SECOND = 10;
 /** The maximum number of groups whose rate is tracked. */
 const GROUPS_MAX = 1000;
+/** The length at which a span cuts the message of an error. */
+export const SPAN_MESSAGE_MAX = 500;
 /** The form of a span's id. */
 export const SPAN_ID = /^[\w-]{8,64}$/;
 
-/** A span that has ended. It holds no arguments, results or messages of errors. */
+/** A span that has ended. It holds no arguments or results. */
 export interface RecordedSpan {
   id: string;
   parent: string | null;
@@ -42,10 +44,14 @@ export interface RecordedSpan {
   durationMs: number;
   /** "OK", or the code of the error. */
   code: string;
+  /** The beginning of the error's message. */
+  message?: string;
+  /** Of a handler: the id that its request has in log lines. */
+  request?: string;
 }
 
 /** The fields of a span that are known at its start. */
-export type SpanHead = Pick<RecordedSpan, "parent" | "kind" | "service" | "name" | "isStream">;
+export type SpanHead = Pick<RecordedSpan, "parent" | "kind" | "service" | "name" | "isStream" | "request">;
 
 const ended = new SpanStore<RecordedSpan>(SPANS_PER_PROCESS_MAX);
 const lateBudgets = new Map<string, TokenBucket>();
@@ -102,9 +108,13 @@ export class OpenSpan implements StepOwner {
   addStep(step: Step): void {
     if (!hasRoomFor(step, this.#children)) return;
     this.#children++;
-    const { kind, id, service, name, startedAtMs, endedAtMs, code } = step;
+    const { kind, id, service, name, startedAtMs, endedAtMs, code, message } = step;
     const head = { parent: this.id, kind: kind === "wait" ? "call" : kind, service, name, isStream: false } as const;
-    OpenSpan.begin(head, kind === "wait" ? WAIT_ID_PREFIX + randomId() : id, startedAtMs)?.end(code, endedAtMs);
+    OpenSpan.begin(head, kind === "wait" ? WAIT_ID_PREFIX + randomId() : id, startedAtMs)?.end(
+      code,
+      message,
+      endedAtMs,
+    );
   }
 
   /** Begins the span of a nested call. */
@@ -118,7 +128,7 @@ export class OpenSpan implements StepOwner {
   }
 
   /** Ends and records the span. `code` is undefined for a success. */
-  end(code: Code | undefined, endedAtMs: number = performance.now()): void {
+  end(code: Code | undefined, message?: string, endedAtMs: number = performance.now()): void {
     const durationMs = endedAtMs - this.startedAtMs;
     const ageMs = performance.now() - this.startedAtMs;
     // Prefer the monotonic clock for the start time, since it is finer. Fall back to the wall clock if they disagree,
@@ -126,7 +136,9 @@ export class OpenSpan implements StepOwner {
     const fineMs = performance.timeOrigin + this.startedAtMs;
     const coarseMs = Date.now() - ageMs;
     const startMs = Math.abs(fineMs - coarseMs) < 2 ? fineMs : coarseMs;
-    ended.add({ ...this.head, id: this.id, startMs, durationMs, code: code ?? "OK" });
+    const failure = code !== undefined && message !== undefined &&
+      { message: message.slice(0, SPAN_MESSAGE_MAX).toWellFormed() };
+    ended.add({ ...this.head, id: this.id, startMs, durationMs, code: code ?? "OK", ...failure });
   }
 
   #child(kind: SpanHead["kind"], service: string, name: string, id?: string): OpenSpan | undefined {

@@ -16,6 +16,7 @@ export interface Step {
   readonly startedAtMs: number;
   readonly endedAtMs: number;
   readonly code: Code | undefined;
+  readonly message?: string | undefined;
 }
 
 /** A request or a handler, which records its steps if it is sampled, fails or is slow. */

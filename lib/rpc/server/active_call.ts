@@ -122,6 +122,8 @@ export class ActiveCall
   declare isInTransaction: boolean | undefined;
   /** The error code, if the call has failed. */
   declare errorCode: Code | undefined;
+  /** The message of that error, for the dashboard's span. */
+  declare errorMessage: string | undefined;
   /** The call's trace span, if the server's tracer has sampled it. */
   declare span: Span | undefined;
   /** The call's dashboard span, if it is recorded. */
@@ -368,6 +370,7 @@ export class ActiveCall
   abort(error: CellError, isError = true): void {
     if (this.isOver) return;
     this.abortReason = error;
+    this.errorMessage = error.message;
     if (this.isRunning) this.served.abandoned++;
     else if (!this.hasStarted && !this.served.gate?.withdraw(this)) {
       this.connection.server.slicer?.queue.withdraw(this, performance.now());

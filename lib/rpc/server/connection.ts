@@ -352,6 +352,7 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
         error: thrown instanceof Error ? thrown : error,
       }));
     this.frames.failure(call, isOutsider ? outsiderError(error, call.requestId!) : error);
+    call.errorMessage = error.message;
     this.finish(call, error.code);
   }
 

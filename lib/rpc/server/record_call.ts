@@ -30,7 +30,8 @@ function lateParentOf({ event, callerService, served, receivedTrace, requestId }
 
 function headOf(call: ActiveCall, parent: string | null): SpanHead {
   const kind = call.event === undefined ? "handler" : "event";
-  return { parent, kind, service: call.service, name: call.method, isStream: isStream(call) };
+  const { service, method: name, requestId: request } = call;
+  return { parent, kind, service, name, isStream: isStream(call), ...request !== undefined && { request } };
 }
 
 /** A proxied HTTP request travels as a stream, but it can be slow. */

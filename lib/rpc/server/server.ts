@@ -326,7 +326,7 @@ export class Server implements RpcServer, ConnectionServer, ReflectedServer {
     }
     if (call.queueEntry !== undefined) this.deadlines.remove(call);
     call.span?.end(errorCode);
-    call.recorded?.end(errorCode);
+    call.recorded?.end(errorCode, call.errorMessage);
   }
 
   /** Counts a request that was refused before it became a call. */

@@ -1,3 +1,4 @@
+import { shellText } from "../../base/mod.ts";
 import type { Finding, Health, KeptService } from "../agent_api/mod.ts";
 import { NETWORK_RULES } from "./node_rules.ts";
 import type { FindingRule } from "./rule.ts";
@@ -25,6 +26,17 @@ export function ruleOf(
     severity: SEVERITIES.find((known) => known === severity) ?? "warning",
     ...(fails === "node" || fails === "cluster") && { fails },
   };
+}
+
+/**
+ * Returns the table's advice for a finding, with its service, node and host in the commands, which stand in backticks.
+ * Undefined for a code of a newer version.
+ */
+export function adviceFor({ code, service, node, subject }: Finding): string | undefined {
+  if (!Object.hasOwn(FINDING_RULES, code)) return undefined;
+  const names = { SERVICE: service, NODE: node, HOST: subject };
+  return FINDING_RULES[code as FindingCode].advice
+    .replace(/(?<= )(?:SERVICE|NODE|HOST)\b/g, (word) => shellText(names[word as keyof typeof names] ?? word));
 }
 
 /** Adds the consequences to a finding, for readers without its row: other versions, and scripts. */

@@ -13,6 +13,7 @@
  * Most sources import only types from here, so a worker does not load the table.
  */
 export {
+  adviceFor,
   ANY_NODE,
   fileFindings,
   healthOf,

@@ -2,7 +2,7 @@ import { answerWithin, MS } from "../../base/mod.ts";
 import { nameOwners, NUCLEUS } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
-import { type RecordedSpan, SPAN_ID, SPANS_PER_PROCESS_MAX } from "../../rpc/recording/mod.ts";
+import { type RecordedSpan, SPAN_ID, SPAN_MESSAGE_MAX, SPANS_PER_PROCESS_MAX } from "../../rpc/recording/mod.ts";
 import type { ProcessSpans, SpanCursors } from "../agent_api/mod.ts";
 
 /** The timeout for each process. The spans of a slower one are fetched by the next reading. */
@@ -39,9 +39,14 @@ export function checkedSpans(answer: unknown): RecordedSpan[] {
   const isText = (text: unknown): boolean => typeof text === "string" && text.length <= SPAN_TEXT_MAX;
   const isTime = (ms: unknown): boolean => typeof ms === "number" && ms >= 0 && ms < 2 ** 48;
   return answer.slice(0, SPANS_PER_PROCESS_MAX).flatMap((span: RecordedSpan) => {
-    const { id, parent, kind, service, name, isStream, startMs, durationMs, code } = { ...span };
+    const { id, parent, kind, service, name, isStream, startMs, durationMs, code, message, request } = { ...span };
     const isValid = isId(id) && (parent === null || isId(parent)) && KINDS.includes(kind) &&
       [service, name, code].every(isText) && [startMs, durationMs].every(isTime);
-    return isValid ? [{ id, parent, kind, service, name, isStream: isStream === true, startMs, durationMs, code }] : [];
+    if (!isValid) return [];
+    const details = {
+      ...typeof message === "string" && message.length <= SPAN_MESSAGE_MAX && { message },
+      ...typeof request === "string" && isId(request) && { request },
+    };
+    return [{ id, parent, kind, service, name, isStream: isStream === true, startMs, durationMs, code, ...details }];
   });
 }

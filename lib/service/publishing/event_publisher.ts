@@ -7,16 +7,7 @@ import {
   type Published,
   type PublishOutcome,
 } from "../agent_api/mod.ts";
-import {
-  CellError,
-  type Code,
-  GrowableBuffer,
-  jsonText,
-  orThrow,
-  SECOND,
-  toCellError,
-  unserved,
-} from "../../base/mod.ts";
+import { CellError, GrowableBuffer, jsonText, orThrow, SECOND, toCellError, unserved } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { recordedEventId } from "../../rpc/recording/mod.ts";
@@ -103,12 +94,20 @@ export class EventPublisher {
     if (call === undefined) return await this.#outbox.add(event);
     const startedAtMs = performance.now();
     const span = call.recorded?.publish(name, recordedEventId(event.id));
-    const end = (code: Code | undefined): void => {
-      if (span !== undefined) return span.end(code);
-      call.addStep({ kind: "publish", service: call.service, name, startedAtMs, endedAtMs: performance.now(), code });
+    const end = (error: CellError | undefined): void => {
+      const outcome = { code: error?.code, message: error?.message };
+      if (span !== undefined) return span.end(outcome.code, outcome.message);
+      call.addStep({
+        kind: "publish",
+        service: call.service,
+        name,
+        startedAtMs,
+        endedAtMs: performance.now(),
+        ...outcome,
+      });
     };
     const published = this.#outbox.add(span === undefined ? event : { ...event, id: span.id });
-    published.then(() => end(undefined), (error: unknown) => end(toCellError(error).code));
+    published.then(() => end(undefined), (error: unknown) => end(toCellError(error)));
     return await published;
   }
 

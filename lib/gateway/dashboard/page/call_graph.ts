@@ -4,8 +4,10 @@ import { microsText, percentText, rateText } from "./number_format.ts";
 import { type Layout, layOut, type Size, type Spot } from "./graph_layout.ts";
 import { linkTo, outline } from "./status_icons.ts";
 
-/** The maximum number of arrows, for readability. Those of the selected service come first. */
+/** The maximum number of arrows, for readability. */
 const ARROWS_MAX = 40;
+/** An arrow replaces a drawn one only if it is this many times as busy, so that changing rates do not move the boxes. */
+const BUSIER_FACTOR = 1.5;
 const NAME_LENGTH_MAX = 18;
 /** The maximum number of instance marks in a box. More instances are shown as a number. */
 const MARKS_MAX = 6;
@@ -23,15 +25,20 @@ const EXTERNAL_CALLERS: { readonly [name: string]: string } = { "": "shell", "*"
 
 type Point = readonly [x: number, y: number];
 
-/** Services as boxes with their instances, and an arrow with latency and rate for each pair that calls. */
+/** The keys of the arrows in the last drawing. */
+let drawn: ReadonlySet<string> = new Set();
+
+/**
+ * Services as boxes with their instances, and an arrow with latency and rate for each pair that calls. Of too many
+ * arrows it keeps those of the selected service, then the failing ones, and then the busiest.
+ */
 export function callGraph({ services, calls }: Overview, selected: string | undefined, room: number): Shape[] {
   const all = calls.filter(({ from, to }) => from !== to);
   const touches = ({ from, to }: CallRow) => from === selected || to === selected;
   const weight = (call: CallRow) => 2 * Number(touches(call)) + Number(call.level === "bad" || call.level === "warn");
-  // Choose the arrows to draw without regard to their call rates, so that the layout stays stable while the rates
-  // change.
-  const chosen = new Set(all.toSorted((a, b) => weight(b) - weight(a)).slice(0, ARROWS_MAX));
-  const arrows = all.filter((call) => chosen.has(call));
+  const rate = (call: CallRow) => call.callsPerSecond * (drawn.has(keyOf(call)) ? BUSIER_FACTOR : 1);
+  drawn = new Set(all.toSorted((a, b) => weight(b) - weight(a) || rate(b) - rate(a)).slice(0, ARROWS_MAX).map(keyOf));
+  const arrows = all.filter((call) => drawn.has(keyOf(call)));
   if (arrows.length === 0) {
     return [h("p", { class: "empty" }, "No calls lately. Each caller appears here with its first call.")];
   }
@@ -59,7 +66,8 @@ export function callGraph({ services, calls }: Overview, selected: string | unde
     }),
     names.map((name) => boxView(name, rows.get(name), point(layout.boxes.get(name)!), selected)),
   );
-  const note = `${arrows.length} of ${all.length} arrows. Select a service to see all of its own.`;
+  const note =
+    `${arrows.length} of ${all.length} arrows: the quietest are left out. Select a service to see all of its own.`;
   return [
     h("div", { class: "canvas" }, picture),
     ...(all.length > arrows.length ? [h("p", { class: "note" }, note)] : []),
@@ -84,6 +92,10 @@ function drawing(names: readonly string[], calls: readonly CallRow[], isUpright:
   const point = ({ along, across }: Spot): Point => isUpright ? [across, along] : [along, across];
   const [width, height] = point(layout.size);
   return { layout, point, width: width + 2 * MARGIN, height: height + 2 * MARGIN };
+}
+
+function keyOf({ from, to }: CallRow): string {
+  return `${to} ${from}`;
 }
 
 function titleOf(name: string): string {
@@ -138,7 +150,7 @@ function arrowView(call: CallRow, way: readonly Point[], [x, y]: Point, isUprigh
   const isFailing = level === "bad" || level === "warn";
   return h(
     "g",
-    { key: `${to} ${from}`, class: `arrow ${level}${isFaint ? " faint" : ""}` },
+    { key: keyOf(call), class: `arrow ${level}${isFaint ? " faint" : ""}` },
     h(
       "title",
       {},

@@ -1,6 +1,7 @@
 import type { MethodForm } from "../form_types.ts";
 import type { Overview } from "../overview_types.ts";
 import { FormCall } from "./form_call.ts";
+import { draftsOf } from "./form_drafts.ts";
 import { fieldView, requestOf } from "./form_fields.ts";
 import type { PanelHost } from "./gateway_request.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
@@ -62,17 +63,28 @@ export class CallPanel {
     else this.#drafts.set(id, type !== "checkbox" ? value : checked ? "true" : "");
   }
 
-  /** Switches between editing the fields and editing the JSON body. */
+  /** Switches between editing the fields and editing the JSON body. JSON that the fields cannot hold stays as it is. */
   toggleJson(): void {
-    const body = this.#bodies.delete(this.#path) ? undefined : this.#request()?.body;
-    if (body !== undefined) this.#bodies.set(this.#path, body);
+    const edited = this.#bodies.get(this.#path);
+    this.#attempt(() => {
+      if (edited === undefined) return void this.#bodies.set(this.#path, this.#request().body);
+      for (const [id, text] of draftsOf(this.#form!, this.#path, edited)) this.#drafts.set(id, text);
+      this.#bodies.delete(this.#path);
+    });
+  }
+
+  /** Removes the result of the last call, which must not look like the result of input that was refused. */
+  forgetResult(): void {
+    if (!this.#call?.isRunning) this.#call = undefined;
   }
 
   /** Calls the method, unless a call runs. */
   submit(): void {
-    const request = this.#request();
-    if (request === undefined || this.#call?.isRunning) return;
-    this.#call = new FormCall(this.host, this.#path, request.query, this.#bodies.get(this.#path) ?? request.body);
+    if (this.#call?.isRunning) return;
+    this.#attempt(() => {
+      const { query, body } = this.#request();
+      this.#call = new FormCall(this.host, this.#path, query, this.#bodies.get(this.#path) ?? body);
+    });
   }
 
   stop(): void {
@@ -134,12 +146,18 @@ export class CallPanel {
     );
   }
 
-  #request(): ReturnType<typeof requestOf> | undefined {
+  #request(): ReturnType<typeof requestOf> {
+    return requestOf(this.#form!, this.#path, this.#drafts);
+  }
+
+  /** Runs a step that reads the input, and shows its error below the fields. */
+  #attempt(step: () => void): void {
+    this.#problem = undefined;
     try {
-      return requestOf(this.#form!, this.#path, this.#drafts);
+      step();
     } catch (error) {
       this.#problem = (error as Error).message;
-      return undefined;
+      this.forgetResult();
     }
   }
 

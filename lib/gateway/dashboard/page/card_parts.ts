@@ -1,13 +1,20 @@
 import type { Verdict } from "../inventory_types.ts";
 import { mark } from "./status_icons.ts";
-import { type Child, h, type Shape } from "./virtual_dom.ts";
+import { type Attributes, type Child, h, type Shape } from "./virtual_dom.ts";
 
 const NODES_NAMED_MAX = 4;
 const DAY_FORMAT = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
 
-/** The title of a card, with a note beside it. */
-export function heading(title: string, note: Child): Shape {
-  return h("header", {}, h("h2", {}, title), h("span", { class: "note" }, note));
+/** The title of a card, with a note beside it, and perhaps a control at the far end. */
+export function heading(title: string, note: Child, control?: Shape): Shape {
+  const end = control && h("div", { class: "controls at-end" }, control);
+  return h("header", {}, h("h2", {}, title), h("span", { class: "note" }, note), end);
+}
+
+/** A field for words to search for. */
+export function searchInput(id: string, label: string, placeholder: string, more: Attributes = {}): Shape {
+  const plain = { autocapitalize: "off", spellcheck: "false" };
+  return h("input", { id, type: "search", maxlength: 200, placeholder, "aria-label": label, ...plain, ...more });
 }
 
 /** The title of a card, with controls beside it. */

@@ -44,7 +44,7 @@ export class FormCall {
     const time = microsText(((this.#endedAtMs ?? performance.now()) - this.#startedAtMs) * 1000);
     const facts = [decodeURIComponent(this.path), time, this.#items !== undefined && countText(this.#items, "item")];
     const hasTrace = !this.isRunning && (data as { started?: unknown } | null | undefined)?.started !== false;
-    const text = this.#text + (data === undefined ? "" : indented(data));
+    const text = this.#text + (data === undefined || data === null ? "" : indented(data));
     const scrolling = {
       class: this.#items !== undefined && "follows",
       tabindex: 0,

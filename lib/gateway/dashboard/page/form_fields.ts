@@ -14,7 +14,7 @@ const INPUTS = {
 };
 
 /** Returns a field's id. It includes the kind, so that a field whose kind changes does not send its hidden old text. */
-function idOf({ name, kind }: Field, outerId: string): string {
+export function idOf({ name, kind }: Field, outerId: string): string {
   return `${outerId}/${encodeURIComponent(name)}:${kind}`;
 }
 

@@ -1,10 +1,10 @@
 /** The page's state and its events. Every event changes the state and draws all of it again. */
-import type { LiveLine, LogBatch } from "../overview_types.ts";
+import type { LiveLine } from "../overview_types.ts";
 import { show } from "./virtual_dom.ts";
 import { type Graphs, withHistory } from "./history_points.ts";
 import { iconUrl } from "./status_icons.ts";
 import { followLines } from "./json_lines_reader.ts";
-import { withBatch } from "./log_view.ts";
+import { LogPanel } from "./log_panel.ts";
 import type { PageState } from "./page_state.ts";
 import { CallPanel } from "./call_panel.ts";
 import { type PanelHost, requestWith } from "./gateway_request.ts";
@@ -15,11 +15,8 @@ import { needsToken, summaryOf } from "./status_summary.ts";
 
 const TOKEN_KEY = "cell-token";
 const THEME_KEY = "cell-theme";
-/**
- * The silence after which a stream reconnects. The gateway sends an overview every second, and logs at least every ten.
- */
+/** The silence after which the stream reconnects. The gateway sends an overview every second. */
 const LIVE_SILENT_MS = 4000;
-const LOGS_SILENT_MS = 25_000;
 /** A filter is applied when the typing pauses for this long. */
 const TYPING_MS = 250;
 /** The padding of a card on both sides. */
@@ -36,19 +33,19 @@ const state: PageState = {
   graphs: NO_GRAPHS,
   pointer: undefined,
   selected: selectedByAddress(),
+  search: "",
   showsAllTroubles: false,
   pictureWidth: 0,
-  logs: { lines: [], match: "", isPaused: false, skipped: 0, unfollowed: 0, outage: undefined },
 };
 let token: string | undefined;
 let panels = newPanels();
 let stopLive = (): void => {};
-let stopLogs = (): void => {};
 let typing: ReturnType<typeof setTimeout> | undefined;
 
 function newPanels(): Panels {
   const host: PanelHost = { request: (url, init) => requestWith(token, url, init), draw };
-  return { call: new CallPanel(host), traces: new TracePanel(host), runs: new RunPanel(host) };
+  const logs = new LogPanel(host, token, state.selected);
+  return { call: new CallPanel(host), traces: new TracePanel(host), runs: new RunPanel(host), logs };
 }
 
 function find<Found extends Element = HTMLElement>(selector: string): Found | null {
@@ -81,9 +78,14 @@ function draw(): void {
   if (document.hidden) return;
   const before = find("#log-lines");
   const followsEnd = before === null || before.scrollHeight - before.scrollTop - before.clientHeight < 24;
+  const first = find("#log-lines .line");
+  const firstTop = first?.offsetTop ?? 0;
+  const scrolled = before?.scrollTop ?? 0;
   show(find("#page")!, pageView(state, panels));
   if (followsEnd) find("#log-lines")?.scrollTo({ top: 1e9 });
-  for (const [id, value] of [["#log-service", state.selected ?? ""], ["#call-service", panels.call.service]] as const) {
+  // Browsers do not hold the place of a list that is scrolled to its top when older lines are put there.
+  else if (first?.isConnected && first.offsetTop > firstTop) before.scrollTop = scrolled + first.offsetTop - firstTop;
+  for (const [id, value] of [["#log-service", panels.logs.service ?? ""], ["#call-service", panels.call.service]] as const) {
     const choice = find<HTMLSelectElement>(id);
     if (choice !== null && choice.value !== value) choice.value = value;
   }
@@ -100,14 +102,16 @@ function connect(given?: string | null): void {
   state.hasToken = token !== undefined;
   // Reset the panels, so that results fetched with the previous token are not shown under the new one.
   panels.call.stop();
+  panels.logs.stop();
   panels = newPanels();
+  clearLogFilter();
   stopLive();
   stopLive = followLines<LiveLine>({ url: "_cell/live", token, silentMs: LIVE_SILENT_MS }, {
     onLine({ overview, history, time, inventory }, isFirst) {
       const graphs = withHistory(isFirst ? NO_GRAPHS : state.graphs, history);
       Object.assign(state, { overview, graphs, time, receivedAt: Date.now(), outage: undefined });
       if (isFirst || inventory !== undefined) state.inventory = inventory;
-      if (isFirst) followLogs();
+      if (isFirst) panels.logs.resume();
       panels.call.onOverview(overview);
       if (isFirst && panels.call.service === "") panels.call.onSelected(state.selected, overview);
       void panels.traces.refresh(state.selected);
@@ -116,30 +120,17 @@ function connect(given?: string | null): void {
     },
     onOutage(outage) {
       state.outage = outage;
-      stopLogs();
-      if (needsToken(outage)) {
-        Object.assign(state, { overview: undefined, logs: { ...state.logs, lines: [], match: "" } });
-      }
+      panels.logs.stop();
+      if (needsToken(outage)) Object.assign(state, { overview: undefined, search: "" });
       draw();
     },
   });
 }
 
-/** Follows the logs that the controls ask for. A page that is paused or hidden follows none. */
-function followLogs(): void {
-  stopLogs();
-  if (state.logs.isPaused || document.hidden || state.overview === undefined) return;
-  const query = new URLSearchParams({ match: state.logs.match, ...(state.selected && { service: state.selected }) });
-  stopLogs = followLines<LogBatch>({ url: `_cell/logs?${query}`, token, silentMs: LOGS_SILENT_MS }, {
-    onLine(batch, isFirst) {
-      state.logs = withBatch(isFirst ? { ...state.logs, lines: [], skipped: 0 } : state.logs, batch);
-      draw();
-    },
-    onOutage(outage) {
-      state.logs = { ...state.logs, outage, ...(outage.status !== undefined && { lines: [] }) };
-      draw();
-    },
-  });
+function clearLogFilter(): void {
+  clearTimeout(typing);
+  const field = find<HTMLInputElement>("#log-match");
+  if (field !== null) field.value = "";
 }
 
 function setTheme(theme: string | undefined): void {
@@ -156,20 +147,26 @@ const BUTTONS: { readonly [id: string]: () => void } = {
   "all-troubles": () => void (state.showsAllTroubles = !state.showsAllTroubles),
   "call-stop": () => panels.call.stop(),
   "call-json": () => panels.call.toggleJson(),
+  "trace-failed": () => panels.traces.toggleFailed(),
   "runs-wake": () => panels.runs.choose(),
   "call-trace"() {
     draw();
     find("#waterfall")!.focus();
     find("#traces")!.scrollIntoView({ block: "center" });
   },
-  "log-pause"() {
-    state.logs.isPaused = !state.logs.isPaused;
-    followLogs();
+  "trace-logs"() {
+    clearLogFilter();
+    panels.logs.showTrace(panels.traces.shown!);
   },
+  "log-pause": () => panels.logs.togglePause(),
+  "log-older": () => panels.logs.loadOlder(),
+  "log-all": () => panels.logs.select(state.selected),
 };
 
-addEventListener("click", ({ target }) => {
-  const button = (target as Element).closest("button");
+addEventListener("click", (event) => {
+  const button = (event.target as Element).closest("button");
+  // A quick call has ended before the second click of a double click, which would repeat it.
+  if (button?.id === "call-send" && event.detail > 1) return event.preventDefault();
   if (button?.dataset["trace"] !== undefined) panels.traces.choose(button.dataset["trace"]);
   if (button?.dataset["run"] !== undefined) panels.runs.choose(button.dataset["run"]);
   const card = document.getElementById(button?.dataset["card"] ?? "");
@@ -184,24 +181,36 @@ addEventListener("submit", (event) => {
   panels.call.submit();
   draw();
 });
+addEventListener("invalid", ({ target }) => {
+  if (find("#call")?.contains(target as Element)) panels.call.forgetResult();
+  draw();
+}, { capture: true });
 addEventListener("input", ({ target }) => {
   const { id, value } = target as HTMLInputElement;
   if (find("#call")?.contains(target as Element)) {
     panels.call.onInput(target as HTMLInputElement);
     draw();
   }
+  if (id === "service-search") {
+    state.search = value.trim().toLowerCase();
+    draw();
+  }
+  // The address does not change if the lines of a trace are left for those of the selected service.
+  if (id === "log-service" && value === state.selected) panels.logs.select(value);
   if (id === "log-service") location.hash = `#/${value}`;
   if (id !== "log-match") return;
-  state.logs.match = value.trim();
   clearTimeout(typing);
-  typing = setTimeout(followLogs, TYPING_MS);
+  typing = setTimeout(() => {
+    panels.logs.filter(value.trim());
+    draw();
+  }, TYPING_MS);
 });
 addEventListener("hashchange", () => {
   state.selected = selectedByAddress();
   if (state.overview !== undefined) panels.call.onSelected(state.selected, state.overview);
   void panels.traces.refresh(state.selected);
   panels.runs.refresh(state.selected);
-  followLogs();
+  panels.logs.select(state.selected);
   draw();
   if (document.activeElement?.id !== "log-service") find("tr.details")?.scrollIntoView({ block: "nearest" });
 });
@@ -235,7 +244,8 @@ for (const type of ["pointermove", "pointerout"] as const) {
 }
 addEventListener("resize", draw);
 document.addEventListener("visibilitychange", () => {
-  followLogs();
+  if (document.hidden) panels.logs.stop();
+  else if (state.overview !== undefined) panels.logs.resume();
   draw();
 });
 

@@ -1,6 +1,5 @@
 import type { Inventory } from "../inventory_types.ts";
-import type { LogBatch, Overview } from "../overview_types.ts";
-import type { Shape } from "./virtual_dom.ts";
+import type { Overview } from "../overview_types.ts";
 import type { Graphs } from "./history_points.ts";
 
 /** Why the page receives no updates. */
@@ -25,17 +24,9 @@ export interface PageState {
   pointer: number | undefined;
   /** The selected service, from the fragment of the page's URL. */
   selected: string | undefined;
+  /** The part of a name by which the list of services is searched. */
+  search: string;
   showsAllTroubles: boolean;
   /** The available width for the call graph, in pixels. */
   pictureWidth: number;
-  logs: LogState;
-}
-
-/** The part of the state that is about logs. */
-export interface LogState extends Pick<LogBatch, "skipped" | "unfollowed"> {
-  /** The lines, sorted by time. Each line's shape is built once, so that a redraw can skip it. */
-  lines: { readonly time: number; readonly shape: Shape }[];
-  match: string;
-  isPaused: boolean;
-  outage: Outage | undefined;
 }

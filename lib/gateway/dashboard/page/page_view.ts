@@ -8,7 +8,7 @@ import { dataTable } from "./data_table.ts";
 import { siteTable } from "./site_table.ts";
 import { timelineView } from "./timeline_view.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
-import { logView } from "./log_view.ts";
+import type { LogPanel } from "./log_panel.ts";
 import { nodeDiagram } from "./node_diagram.ts";
 import type { PageState } from "./page_state.ts";
 import { isFolded, serviceTable } from "./service_table.ts";
@@ -19,6 +19,7 @@ export interface Panels {
   readonly call: CallPanel;
   readonly traces: TracePanel;
   readonly runs: RunPanel;
+  readonly logs: LogPanel;
 }
 
 /** The whole page. */
@@ -49,7 +50,7 @@ function topBar({ overview, hasToken }: PageState): Shape {
   );
 }
 
-function clusterView(state: PageState, overview: Overview, { call, traces, runs }: Panels): Child {
+function clusterView(state: PageState, overview: Overview, { call, traces, runs, logs }: Panels): Child {
   const { inventory, selected, pictureWidth } = state;
   const services = overview.services.filter((service) => !isFolded(service, selected));
   const names = new Set(services.map(({ name }) => name));
@@ -75,6 +76,6 @@ function clusterView(state: PageState, overview: Overview, { call, traces, runs 
     card("calls", heading("Calls", "median time in the called service"), callGraph(unfolded, selected, pictureWidth)),
     h("section", { key: "call", id: "call", class: "card", tabindex: -1 }, call.view(overview)),
     h("section", { key: "traces", id: "traces", class: "card", tabindex: -1 }, traces.view()),
-    h("section", { key: "logs", id: "logs", class: "card", tabindex: -1 }, logView(state)),
+    h("section", { key: "logs", id: "logs", class: "card", tabindex: -1 }, logs.view(overview)),
   ];
 }

@@ -5,7 +5,7 @@ import { linkTo, mark } from "./status_icons.ts";
 import type { PageState } from "./page_state.ts";
 import { serviceDetails } from "./service_details.ts";
 import { type GraphMark, sparkline } from "./sparkline.ts";
-import { heading, tableHead } from "./card_parts.ts";
+import { heading, searchInput, tableHead } from "./card_parts.ts";
 import { type TimeAxis, timeAxis } from "./time_axis.ts";
 
 const NODES_NAMED_MAX = 4;
@@ -24,16 +24,20 @@ export function serviceTable(state: PageState, services: readonly ServiceRow[]):
   const caption = axis.agoMs === 0
     ? `last 5 s, and graphs of the last ${axis.span}; dashed lines are deploys`
     : `${durationText(axis.agoMs)} ago`;
-  const own = services.filter(({ isRole }) => !isRole);
-  const roles = services.filter(({ isRole }) => isRole);
+  const { search, selected } = state;
+  // The selected service stays, because links elsewhere on the page lead to its row.
+  const found = services.filter(({ name }) => name.includes(search) || name === selected);
+  const own = found.filter(({ isRole }) => !isRole);
+  const roles = found.filter(({ isRole }) => isRole);
+  const absence = search === ""
+    ? ["Nothing runs yet. ", h("code", {}, "cell deploy FILE"), " starts a service."]
+    : roles.length === 0 && "No service has such a name.";
   return [
-    heading("Services", caption),
-    own.length === 0
-      ? h("p", { class: "empty" }, "Nothing runs yet. ", h("code", {}, "cell deploy FILE"), " starts a service.")
-      : tableOf(state, own, axis),
+    heading("Services", caption, searchInput("service-search", "Search services", "Search by name")),
+    own.length === 0 ? absence && h("p", { class: "empty" }, absence) : tableOf(state, own, axis),
     roles.length > 0 && h(
       "details",
-      { id: "roles", open: roles.some((role) => !isFolded(role, state.selected)) },
+      { id: "roles", open: search !== "" || roles.some((role) => !isFolded(role, selected)) },
       h("summary", {}, `Cell's own roles: ${roles.map(({ name }) => name).join(", ")}`),
       tableOf(state, roles, axis),
     ),

@@ -112,7 +112,7 @@ function totals({ total: { callsPerSecond, errorsPerSecond, p50Micros, p99Micros
   );
 }
 
-function findingView({ severity, service, nodes, headline = "has a problem", text }: ClusterFinding): Shape {
+function findingView({ severity, service, nodes, headline = "has a problem", text, advice }: ClusterFinding): Shape {
   const level = severity === "problem" ? "bad" : "warn";
   const place = nodesText(nodes);
   const subject: Child = service === undefined
@@ -128,6 +128,7 @@ function findingView({ severity, service, nodes, headline = "has a problem", tex
       h("span", { class: "headline" }, subject),
       " ",
       text !== "" && h("span", { class: "detail" }, text),
+      advice && h("p", { class: "advice" }, advice.split("`").map((part, at) => at % 2 ? h("code", {}, part) : part)),
     ),
   );
 }

@@ -1,4 +1,4 @@
-import type { TracesAnswer, TraceSummary } from "../trace_types.ts";
+import type { Trace, TracesAnswer, TraceSummary } from "../trace_types.ts";
 import type { PanelHost } from "./gateway_request.ts";
 import { countText, microsText } from "./number_format.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
@@ -13,13 +13,26 @@ export class TracePanel {
   /** The id of the selected trace. Without one, the slowest is shown. */
   #chosenId: string | undefined;
   #service: string | undefined;
+  #showsFailedOnly = false;
   #isAsking = false;
   #problem: string | undefined;
 
   constructor(private readonly host: PanelHost) {}
 
+  /** The trace whose steps are drawn. */
+  get shown(): Trace | null {
+    return this.#answer.chosen;
+  }
+
   choose(id: string): void {
     this.#chosenId = id;
+    void this.refresh(this.#service);
+  }
+
+  /** Switches between all traces and the failed ones. */
+  toggleFailed(): void {
+    this.#showsFailedOnly = !this.#showsFailedOnly;
+    this.#chosenId = undefined;
     void this.refresh(this.#service);
   }
 
@@ -30,8 +43,13 @@ export class TracePanel {
     if (this.#isAsking || document.hidden) return;
     this.#isAsking = true;
     const id = this.#chosenId;
+    const failed = this.#showsFailedOnly;
     try {
-      const query = new URLSearchParams({ ...(service && { service }), ...(id && { id }) });
+      const query = new URLSearchParams({
+        ...(service && { service }),
+        ...(id && { id }),
+        ...(failed && { failed: "" }),
+      });
       const response = await this.host.request(`_cell/traces?${query}`, { signal: AbortSignal.timeout(ANSWER_MS_MAX) });
       this.#take(await response.json(), id);
     } catch (error) {
@@ -39,7 +57,8 @@ export class TracePanel {
     }
     this.#isAsking = false;
     this.host.draw();
-    if (id !== this.#chosenId || service !== this.#service) await this.refresh(this.#service);
+    const isOutdated = id !== this.#chosenId || service !== this.#service || failed !== this.#showsFailedOnly;
+    if (isOutdated) await this.refresh(this.#service);
   }
 
   view(): Child {
@@ -50,9 +69,17 @@ export class TracePanel {
       this.#problem,
       missing.length > 0 && `No steps from ${missing.join(", ")}.`,
     ];
+    const failed = this.#showsFailedOnly;
+    const absence = failed ? "No failed traces." : "No traces yet. Requests, calls and events appear here.";
     return [
-      heading("Traces", `failed, slow and latest${this.#service ? ` with ${this.#service}` : ""}, slowest first`),
-      id === undefined ? h("p", { class: "empty" }, "No traces yet. Requests, calls and events appear here.") : h(
+      heading(
+        "Traces",
+        `${failed ? "failed" : "failed, slow and latest"}${
+          this.#service ? ` with ${this.#service}` : ""
+        }, slowest first`,
+        h("button", { id: "trace-failed", "aria-pressed": String(failed) }, "Only failed"),
+      ),
+      id === undefined ? h("p", { class: "empty" }, absence) : h(
         "div",
         { class: "halves" },
         h(
@@ -64,7 +91,7 @@ export class TracePanel {
           "div",
           { id: "waterfall", tabindex: 0, role: "group", "aria-label": "Steps of the trace" },
           chosen?.summary.id === id
-            ? waterfall(chosen)
+            ? [h("button", { id: "trace-logs", "data-card": "logs" }, "Show log lines"), waterfall(chosen)]
             : h("p", { class: "empty" }, "Waiting for this trace. The gateway keeps only the latest."),
         ),
       ),
@@ -88,7 +115,7 @@ export class TracePanel {
 }
 
 function entryView(trace: TraceSummary, isChosen: boolean, isTabStop: boolean): Shape {
-  const { id, startMs, steps, isStream, durationMs } = trace;
+  const { id, startMs, steps, isStream, durationMs, message } = trace;
   const start = new Date(startMs);
   const day = start.toDateString() !== new Date().toDateString() && start.toDateString().slice(4, 10);
   const facts = [day, start.toTimeString().slice(0, 8), countText(steps, "step"), isStream && "stream"];
@@ -98,5 +125,6 @@ function entryView(trace: TraceSummary, isChosen: boolean, isTabStop: boolean): 
     stepName(trace),
     h("span", { class: "time" }, microsText(durationMs * 1000)),
     h("span", { class: "note" }, facts.filter(Boolean).join(" · ")),
+    message !== null && h("span", { class: "step-message" }, message),
   );
 }

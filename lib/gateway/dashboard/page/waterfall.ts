@@ -19,7 +19,7 @@ export function waterfall({ rows, isCut }: Trace): Child {
   const text = (ms: number): string => ms === 0 ? "0" : microsText(ms * 1000);
   const bar = (name: string, interval: Interval): Shape => barView(name, interval, wholeMs);
   const step = (row: TraceRow): Shape => {
-    const { depth, kind, code, work, waits } = row;
+    const { depth, kind, code, message, work, waits } = row;
     const waitedMs = waits.reduce((sum, { durationMs }) => sum + durationMs, 0);
     const notes = [
       waits.length > 0 && `waited ${text(waitedMs)} for an instance`,
@@ -44,6 +44,7 @@ export function waterfall({ rows, isCut }: Trace): Child {
         work && bar("work", work),
       ),
       h("span", { class: "time" }, text(row.durationMs)),
+      message !== null && h("p", { class: "step-message" }, message),
     );
   };
   return [

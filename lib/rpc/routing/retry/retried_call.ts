@@ -2,7 +2,6 @@ import {
   amended,
   type CellError,
   certainlyNotStarted,
-  type Code,
   formatExactDuration,
   MS,
   notStartedError,
@@ -116,7 +115,7 @@ export class RetriedCall<T> {
       return await this.#goOn(first, used);
     } catch (thrown) {
       const error = withFailedAttempts(toCellError(thrown), this.#failedAttempts);
-      if (thrown !== this.#attemptError) this.#recordWait(performance.now(), error.code);
+      if (thrown !== this.#attemptError) this.#recordWait(performance.now(), error);
       if (certainlyNotStarted(error)) markUnserved(error, this.pool.service);
       // Remove the mark "not started" if an earlier attempt may have run.
       const told = this.#mayHaveRun ? markTransient(maybeStarted(error), isTransient(error)) : error;
@@ -346,12 +345,21 @@ export class RetriedCall<T> {
   }
 
   /** Records the time without an instance for the trace. A call that fails without any attempt has no other step. */
-  #recordWait(endedAtMs: number, code: Code | undefined): void {
+  #recordWait(endedAtMs: number, error: CellError | undefined): void {
+    const code = error?.code;
     const startedAtMs = this.#attemptEndedAt ?? this.startedAt;
     const isOnlyStep = code !== undefined && this.#attemptEndedAt === undefined;
     if (!isOnlyStep && endedAtMs - startedAtMs < WAIT_MS_MIN) return;
     const { method: name = "connect", options: { stepOwner = this.#caller } } = this.request;
-    stepOwner?.addStep({ kind: "wait", service: this.pool.service, name, startedAtMs, endedAtMs, code });
+    stepOwner?.addStep({
+      kind: "wait",
+      service: this.pool.service,
+      name,
+      startedAtMs,
+      endedAtMs,
+      code,
+      message: error?.message,
+    });
   }
 
   #learn(schema: Schema | undefined): void {
