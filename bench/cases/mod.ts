@@ -28,6 +28,7 @@ import { gateway } from "./gateway.ts";
 import { idle } from "./idle.ts";
 import { idleMachine } from "./idle_machine.ts";
 import { IMAGE_CASES } from "./images/mod.ts";
+import { logSearch } from "./log_search.ts";
 import { macros } from "./macros.ts";
 import { kill, scale, swap } from "./swap_scale_kill_failures.ts";
 import { node } from "./node_client_latency.ts";
@@ -90,6 +91,7 @@ export const CASES: readonly Case[] = [
   delays,
   discovery,
   traces,
+  logSearch,
   gateway,
   ...WEB_CASES,
   shop,

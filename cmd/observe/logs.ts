@@ -1,14 +1,14 @@
-import { abridged, CellError, didYouMean, jsonText, UsageError, withoutColors } from "../../lib/base/mod.ts";
+import { abridged, CellError, didYouMean, HOUR, jsonText, MS, UsageError, withoutColors } from "../../lib/base/mod.ts";
 import { INSTANCE_NUMBER_MAX, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   ALL_SERVICES,
   assertInstanceLogged,
-  followLogs,
+  hasConditions,
   isRequestId,
   LINES_MAX,
   loggedServices,
   type LogLine,
-  readLogs,
+  SEARCHED_LENGTH_MAX,
 } from "../../lib/host/logs/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { assertAppOptions } from "../options/app_options.ts";
@@ -16,6 +16,7 @@ import { isAppOperand } from "../remote/app_operand.ts";
 import { remoteSession } from "../remote/current_session.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { countWithin } from "../options/parse_count.ts";
+import { durationWithin } from "../options/duration.ts";
 import { parseTimeRange, TIME_FORMS } from "../options/time.ts";
 import { parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
@@ -23,10 +24,11 @@ import { StreamOutput } from "../terminal/stdout.ts";
 import { isTerminal, STDOUT } from "../terminal/tty.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { assertNotAway, connectToAgent, otherNodesWith } from "../../lib/service/agent_client/mod.ts";
-import { agentLines } from "./merged_logs/agent_lines.ts";
+import { KeptLogs } from "./merged_logs/kept_logs.ts";
 import type { NodeLine } from "./merged_logs/line_order.ts";
 import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
-import { isSelected, type LogSelection } from "./merged_logs/log_selection.ts";
+import type { LogSelection } from "./merged_logs/log_selection.ts";
+import { agentSource, filesSource, type LogSource, selectedLines } from "./merged_logs/log_source.ts";
 import { mergedLines } from "./merged_logs/merged_lines.ts";
 import { given } from "../options/given_options.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";
@@ -42,39 +44,61 @@ export function command(): AnyCommand {
     examples: [
       ["cell logs hello", "the last lines of all instances"],
       ["cell logs --all -f", "every service on every node"],
+      ['cell logs . --since tuesday --grep "order 17"', "search an application's logs"],
       ["cell logs pi-kitchen/hello -f -n 10", "10 lines of another node, then more"],
     ],
   })
     .argument("[service]", "a service, nucleus, NODE/SERVICE, or . (the application)", parsePlacedName)
     .option("--all", "of all nodes; without a name, of all services")
     .option("-f, --follow", "keep printing new lines")
-    .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, countWithin(0, LINES_MAX))
+    .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all in a search)`, countWithin(0, LINES_MAX))
     .option("--since <time>", TIME_FORMS)
     .option("--until <time>", "only lines up to this time")
+    .option("--grep <text>", "only lines that have exactly this text", parseSearchedText)
     .option("--instance <number>", "only one instance", countWithin(1, INSTANCE_NUMBER_MAX))
     .option("--access", "the requests at the public listeners of all nodes")
+    .option("--slower <duration>", "only the requests that took this long or longer", durationWithin(1 * MS, 24 * HOUR))
     .option("--request <id>", "the lines of one HTTP request, on all nodes", parseRequestId)
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")
     .option("--json", "print { instance, time, stream, text, node } lines")
-    .action(async (placed, { all, follow, lines, instance, access, request, on, json, ...times }, command) => {
+    .action(async (placed, { all, follow, lines, instance, grep, slower, request, on, json, ...rest }, command) => {
+      const access = rest.access === true || slower !== undefined;
       if (request !== undefined && (follow || access || instance !== undefined)) {
-        throw new UsageError("--request searches all logs once, so it takes no --follow, --access or --instance");
+        throw new UsageError(
+          "--request searches all logs once, so it takes no --follow, --access, --slower or --instance",
+        );
       }
       if (placed === undefined && request === undefined && (!all || access || instance !== undefined)) {
-        throw new UsageError(all ? "--access and --instance need a service's name" : "name a service, or give --all");
+        throw new UsageError(
+          all ? "--access, --slower and --instance need a service's name" : "name a service, or give --all",
+        );
       }
       const { node: named, service } = placed ?? { service: ALL_SERVICES };
       if (named !== undefined && on !== undefined) throw new UsageError(`--on ${on}: ${named}/ names a node already`);
       const node = named ?? on;
-      const { since, until } = parseTimeRange(times);
+      const { since, until } = parseTimeRange(rest);
       if (follow && until !== undefined) throw new UsageError("give either --until or --follow");
-      const last = lines ?? ((since ?? request) === undefined ? LINES_DEFAULT : LINES_MAX);
-      const bounds = given({ untilMs: until?.getTime(), instance });
-      const query = { service, last, ...bounds, follow: follow === true, ...since && { since } };
+      const last = lines ?? ((since ?? request ?? grep ?? slower) === undefined ? LINES_DEFAULT : LINES_MAX);
+      const slowerMs = slower && Math.ceil(slower);
+      const query = { service, last, follow: follow === true, ...given({ since, until, instance, grep, slowerMs }) };
+      const printAccess = async (members?: readonly string[]): Promise<void> =>
+        await (await import("./access_log.ts")).printAccessLog(query, node, json === true, members);
       const nodesOf = (name: string) => node === undefined ? nodesFor(name) : namedNode(node);
       if (isAppOperand(service)) {
-        assertAppOptions(command, ["all", "follow", "lines", "since", "until", "on", "json"]);
+        assertAppOptions(command, [
+          "all",
+          "follow",
+          "lines",
+          "since",
+          "until",
+          "grep",
+          "access",
+          "slower",
+          "on",
+          "json",
+        ]);
         const only = await (await import("../options/app_services.ts")).servicesOfApp(service);
+        if (access) return await printAccess(only);
         return await printMerged({ ...query, service: ALL_SERVICES }, await nodesOf(ALL_SERVICES), { all, json }, only);
       }
       if (request !== undefined) {
@@ -82,31 +106,23 @@ export function command(): AnyCommand {
       }
       if (access) {
         if (instance !== undefined) throw new UsageError("--instance: an access log belongs to the whole service");
-        const { printAccessLog } = await import("./access_log.ts");
-        return await printAccessLog(query, node, json === true);
+        return await printAccess();
       }
       const found = await nodesOf(all ? ALL_SERVICES : service);
       if (found.isCluster || service === ALL_SERVICES) return await printMerged(query, found, { all, json });
       const style = stdoutStyle();
       const format = (line: LogLine): string =>
         json ? jsonLine({ ...line, node: found.nodes[0]!.name }) : textLine(line, style);
-      if (node !== undefined) return await printRemote(node, query, format);
+      const { name } = found.nodes[0]!;
+      if (node !== undefined) return await printRemote(node, name, query, format);
       if (remoteSession() !== undefined) {
         sayWhatIsLeftOut(found, query);
-        return await printRemote(undefined, query, format);
+        return await printRemote(undefined, name, query, format);
       }
       if (!loggedServices().includes(service)) return await nothingLogged(service);
       sayWhatIsLeftOut(found, query);
       if (instance !== undefined && !follow) assertInstanceLogged(service, instance);
-      const wanted = { last, ...bounds, ...since && { sinceMs: since.getTime() } };
-      const output = new StreamOutput();
-      if (!follow) await output.writeData(readLogs(service, wanted).map(format).join(""));
-      else {
-        for await (const line of followLogs(service, { ...wanted, signal: outputAbortSignal() })) {
-          await output.writeData(format(line));
-        }
-      }
-      await output.end();
+      await printLines(filesSource(name, follow && outputAbortSignal()), query, format);
     });
 }
 
@@ -156,7 +172,7 @@ async function printMerged(
       throw new CellError("NOT_FOUND", `found no line of the request ${query.request} on the nodes that have answered`);
     }
     if (
-      lines.length === 0 && query.last > 0 && (query.since ?? query.untilMs) === undefined &&
+      lines.length === 0 && query.last > 0 && (query.since ?? query.until) === undefined && !hasConditions(query) &&
       query.service !== ALL_SERVICES
     ) {
       const name = query.instance === undefined ? query.service : `${query.service}@${query.instance}`;
@@ -195,19 +211,23 @@ async function nothingLogged(service: string): Promise<void> {
 /** Prints log lines that are not on this machine: those of another node, or of the server of `--remote`. */
 async function printRemote(
   node: string | undefined,
+  name: string,
   query: LogSelection,
   format: (line: LogLine) => string,
 ): Promise<void> {
   await using agent = await connectToAgent({ node });
-  const lines = agentLines(agent, query, outputAbortSignal());
+  await printLines(agentSource(name, agent, outputAbortSignal()), query, format);
+}
+
+/** Prints the selected lines of one node. */
+async function printLines(source: LogSource, query: LogSelection, format: (line: LogLine) => string): Promise<void> {
   const output = new StreamOutput();
-  if (query.untilMs === undefined) {
-    for await (const line of lines) await output.writeData(format(line));
-  } else {
-    const selected = (await Array.fromAsync(lines)).filter((line) => isSelected(line, query));
-    await output.writeData(selected.slice(Math.max(0, selected.length - query.last)).map(format).join(""));
-  }
+  const kept = new KeptLogs(query.since);
+  const lines = selectedLines(source, query, { kept });
+  if (!query.follow) await output.writeData((await Array.fromAsync(lines)).map(format).join(""));
+  else for await (const line of lines) await output.writeData(format(line));
   await output.end();
+  kept.say();
 }
 
 /** Parses `NODE/SERVICE`, `SERVICE` for this node, or the path of an application. Throws UsageError. */
@@ -217,6 +237,11 @@ function parsePlacedName(text: string): { node: string | undefined; service: str
   if (slash === -1) return { node: undefined, service: parseObservedName(text) };
   if (slash === 0) throw new UsageError(`expected NODE/SERVICE, found "${text}"`);
   return { node: text.slice(0, slash), service: parseObservedName(text.slice(slash + 1)) };
+}
+
+function parseSearchedText(text: string): string {
+  if (text !== "" && text.length <= SEARCHED_LENGTH_MAX && !text.includes("\n")) return text;
+  throw new UsageError(`expected one line of 1 to ${SEARCHED_LENGTH_MAX} characters`);
 }
 
 function parseRequestId(text: string): string {

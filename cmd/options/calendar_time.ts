@@ -13,7 +13,9 @@ export interface CalendarTime {
 }
 
 const MONTHS = "january february march april may june july august september october november december".split(" ");
-const DAY = String.raw`today|yesterday|\d{4}-\d\d-\d\d|\d\d? [a-z]{3,9}(?: \d{4})?`;
+const WEEKDAYS = "monday tuesday wednesday thursday friday saturday sunday".split(" ");
+const NAMED_DAY = ["today", "yesterday", ...WEEKDAYS].join("|");
+const DAY = String.raw`${NAMED_DAY}|\d{4}-\d\d-\d\d|\d\d? [a-z]{3,9}(?: \d{4})?`;
 const CLOCK = String.raw`(\d\d?)(?::(\d\d)(?::(\d\d)(\.\d+)?)?)? ?([ap]m)?`;
 const ZONE = String.raw`z|[+-]\d\d(?::?\d\d)?|(?<= )[a-z][\w/+-]+`;
 const TIME = new RegExp(`^(?:(${DAY})(?:t|,? | at |$))?(?:${CLOCK})? ?(${ZONE})?$`);
@@ -28,12 +30,12 @@ const SPELLINGS: readonly (readonly [RegExp, string])[] = [
   [/t(\d\d)-(\d\d)-(\d\d)[.-](\d{3})z?$/, " $1:$2:$3.$4z"],
   // People copy times from other logs. journalctl puts the month first, Go names the zone after its offset, and Python
   // puts a comma before the milliseconds.
-  [/^(?!today|yesterday)([a-z]{3,9}) (\d\d?),?(?= |$)/, "$2 $1"],
+  [new RegExp(String.raw`^(?!${NAMED_DAY})([a-z]{3,9}) (\d\d?),?(?= |$)`), "$2 $1"],
   [/( [+-]\d{4}) [a-z]{3,5}$/, "$1"],
   [/(:\d\d:\d\d),(?=\d)/, "$1."],
   [/\bnoon\b/, "12:00"],
   [/\bmidnight\b/, "00:00"],
-  [/^(.+) (today|yesterday)$/, "$2 $1"],
+  [new RegExp(`^(.+) (${NAMED_DAY})$`), "$2 $1"],
 ];
 
 /** Parses a day, a time of day or both, in the local zone unless one follows. Returns undefined for other text. */
@@ -67,10 +69,11 @@ function hourOfDay(hour: number, half: string | undefined): string {
   return String(half === undefined ? hour : hour % 12 + (half === "pm" ? 12 : 0)).padStart(2, "0");
 }
 
-/** A day without a year, such as the dashboard's "3 Sept", lies within the last year. */
+/** A day without a year, such as the dashboard's "3 Sept", lies within the last year. A weekday is its latest, which may be today. */
 function parseDay(text: string, today: Temporal.PlainDate): Temporal.PlainDate {
   if (text === "today") return today;
   if (text === "yesterday") return today.subtract({ days: 1 });
+  if (WEEKDAYS.includes(text)) return today.subtract({ days: (today.dayOfWeek + 6 - WEEKDAYS.indexOf(text)) % 7 });
   const [digits, name, yearText] = text.split(" ");
   if (name === undefined) return Temporal.PlainDate.from(text);
   const day = Number(digits);

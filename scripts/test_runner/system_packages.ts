@@ -47,6 +47,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "umoci": ["umoci"],
   "util-linux": ["nsenter", "prlimit", "setpriv", "setsid", "taskset", "unshare"],
   "zsh": ["zsh"],
+  "zstd": ["zstdcat"],
 };
 
 /** An init system, and servers that Debian starts at once. Only CI installs these; a developer has to ask for them. */

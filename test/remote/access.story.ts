@@ -20,10 +20,10 @@ const words = (text: string): string[] => text.trim().split(/\s+/);
 /** What each level may call, written down apart from the agent's table: whatever it names, and for its own services. */
 const VIEW_ANY = words(`cluster members capacity nodeExposures intermittentNodes usage tunnel status fleet instances
   readings discover watch services sites publicPorts appMembers packagedApps serviceImports ownedData origins sandboxes
-  findings history publicNode speciesSchema eventParties schedules eventsStatus delayedStatus`);
+  findings history publicNode speciesSchema eventParties schedules eventsStatus delayedStatus logNames`);
 const VIEW_OWN = words(`logs logsWithRequests requestLines kept whereabouts keptFailure releases releaseCommit guards
   scaling sandboxWarnings follow followKept gap endsForPort portNews offerNews dataStatus waitingApp speciesUse
-  copyReceivedAt listRuns look`);
+  copyReceivedAt listRuns look searchLogs`);
 const DEPLOY_ANY = words(`machine builder storePackage blobOffset storeBlob stageData controlExec changeFormat
   deadLetters allDeadLetters`);
 const DEPLOY_OWN = words(`unfitFor storePackageChanges packageFiles packageFilePages packageImports latestPackage
@@ -101,7 +101,7 @@ describe.skipIf(lacksSsh())("people with grants", () => {
       .toEqual([["ada", false], ["ann", true], ["ci", false], ["vic", false]]);
   });
 
-  test.each(["status --all", "ps --all", "logs --all", "logs orders", "history", "discover"])(
+  test.each(["status --all", "ps --all", "logs --all", "logs orders", "logs --all --grep here", "history", "discover"])(
     "cell %s shows a viewer the own application only",
     async (line) => {
       const shown = await ok("vic", line);
@@ -115,6 +115,8 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     ["vic", "restart orders"],
     ["vic", "deploy shop"],
     ["ann", "logs posts"],
+    ["vic", "logs posts --grep here"],
+    ["vic", "logs attic/posts --since 1h"],
     ["ann", "call posts ping"],
     ["ann", "describe posts"],
     ["ann", "deploy blog"],

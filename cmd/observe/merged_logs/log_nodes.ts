@@ -1,11 +1,14 @@
-import { Deadline, orElse, toCellError } from "../../../lib/base/mod.ts";
+import { answerWithin, Deadline, mapConcurrent, orElse, SECOND, toCellError } from "../../../lib/base/mod.ts";
 import { nodeFile, nodeIdOfHost, NUCLEUS, readNodeFile } from "../../../lib/host/home/mod.ts";
 import { ALL_SERVICES } from "../../../lib/host/logs/mod.ts";
 import { findMember, type Member } from "../../../lib/service/agent_api/mod.ts";
-import { ANSWER_MS_MAX, connectToAgent, isAbsent } from "../../../lib/service/agent_client/mod.ts";
+import { ANSWER_MS_MAX, connectToAgent, isAbsent, NODES_AT_ONCE_MAX } from "../../../lib/service/agent_client/mod.ts";
 import { remoteSession } from "../../remote/current_session.ts";
 import type { LogNode } from "./node_logs.ts";
 import { shutDownNodes } from "../../command/incomplete_answer.ts";
+
+/** How long the other nodes have to say that a pinned service has left a log there. */
+const FORMER_NODES_MS_MAX = 2 * SECOND;
 
 /** The nodes that `cell logs` reads from. */
 export interface LogNodes {
@@ -25,8 +28,8 @@ export async function namedNode(name: string): Promise<LogNodes> {
 }
 
 /**
- * Returns the nodes whose logs to read: all nodes for `ALL_SERVICES` or a placed service, its own nodes for a pinned one,
- * and otherwise this node. Local logs need no agent.
+ * Returns the nodes whose logs to read: all nodes for `ALL_SERVICES` or a placed service, its present and former
+ * nodes for a pinned one, and otherwise this node. Local logs need no agent.
  */
 export async function nodesFor(service: string): Promise<LogNodes> {
   const name = orElse(() => readNodeFile(nodeFile())?.id, undefined) ?? nodeIdOfHost();
@@ -46,7 +49,10 @@ async function askAgent(service: string): Promise<LogNodes> {
   const members = await agent.members();
   const kept = service === ALL_SERVICES ? null : await agent.kept(service);
   // Another node that is off must not make the log of a pinned service incomplete.
-  const mayHave = ({ id }: Member): boolean => !kept?.isPinned || kept.holders.some(({ nodeId }) => nodeId === id);
+  const holds = ({ id }: Member): boolean => !kept?.isPinned || kept.holders.some(({ nodeId }) => nodeId === id);
+  const others = members.filter((one) => !one.isSelf && one.state === "alive" && !holds(one));
+  const former = await nodesWithLog(service, others);
+  const mayHave = (member: Member): boolean => holds(member) || former.includes(member);
   const nodes = members.filter((one) => one.isSelf || (one.state !== "left" && mayHave(one)));
   if (
     service === ALL_SERVICES ||
@@ -61,4 +67,17 @@ async function askAgent(service: string): Promise<LogNodes> {
   const other = (await agent.discover(service)).find(({ nodeId }) => nodeId !== own.id);
   const note = other && `${service} also runs on other nodes, such as ${other.node}: cell logs ${service} --all`;
   return { nodes: [own], isCluster: false, ...note && { note } };
+}
+
+/** Returns those of `members` that say in time that they have a log of the service. */
+async function nodesWithLog(service: string, members: readonly Member[]): Promise<Member[]> {
+  const found: Member[] = [];
+  const ask = async (node: Member): Promise<void> => {
+    await using agent = await connectToAgent({ node, timeoutMs: FORMER_NODES_MS_MAX });
+    if ((await agent.logNames()).includes(service)) found.push(node);
+  };
+  // Most of these nodes have never had the service, so one that is older, off or closed to this one is no error.
+  const asking = mapConcurrent(members, NODES_AT_ONCE_MAX, (node) => ask(node).catch(() => {}));
+  await answerWithin(asking, FORMER_NODES_MS_MAX);
+  return [...found];
 }

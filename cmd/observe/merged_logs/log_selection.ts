@@ -1,22 +1,19 @@
-import { isCutNote, LINES_MAX, type LogLine } from "../../../lib/host/logs/mod.ts";
+import { isCutNote, type LineConditions, LineFilter, type LogLine } from "../../../lib/host/logs/mod.ts";
 import type { LogQuery } from "../../../lib/service/agent_api/mod.ts";
 
-/** The lines that `cell logs` shows. An agent's `LogQuery` has no end, so the command applies `untilMs` itself. */
-export interface LogSelection extends LogQuery {
+/** The lines that `cell logs` shows. `request` excludes `follow` and `instance`. */
+export interface LogSelection extends LogQuery, Omit<LineConditions, "words"> {
   /** Omits later lines. It excludes `follow`. */
-  readonly untilMs?: number;
-  /** Only the lines of the HTTP request with this id. It excludes `follow` and `instance`. */
-  readonly request?: string;
+  readonly until?: Date;
 }
 
-/** Returns the query for an agent. With an end, the wanted lines may be anywhere in its longest listing. */
-export function agentQuery({ untilMs, ...query }: LogSelection): LogQuery {
-  return untilMs === undefined ? query : { ...query, last: LINES_MAX };
-}
-
-/** Whether a line of an agent's answer is selected. The note about omitted lines stays, since they may be wanted. */
-export function isSelected(line: LogLine, { since, untilMs = Infinity, request }: LogSelection): boolean {
-  // The search for a request has no beginning either.
-  if (request !== undefined && since !== undefined && line.time < since) return false;
-  return line.time.getTime() <= untilMs || isCutNote(line);
+/**
+ * Returns the test for the lines of an agent that cannot search. The note about omitted lines passes, since they may be
+ * wanted.
+ */
+export function isSelected(selection: LogSelection): (line: LogLine) => boolean {
+  const { since, until } = selection;
+  const filter = new LineFilter(selection);
+  return (line) =>
+    isCutNote(line) || (line.time >= (since ?? line.time) && line.time <= (until ?? line.time) && filter.passes(line));
 }

@@ -1,5 +1,7 @@
 import { CellError, mapConcurrent, MS, Notifier, SECOND } from "../../../lib/base/mod.ts";
 import { NODES_AT_ONCE_MAX } from "../../../lib/service/agent_client/mod.ts";
+import { listing } from "../../../lib/host/logs/mod.ts";
+import { KeptLogs } from "./kept_logs.ts";
 import { LineOrder, type NodeLine } from "./line_order.ts";
 import type { LogSelection } from "./log_selection.ts";
 import { type LogNode, NodeLogs } from "./node_logs.ts";
@@ -31,10 +33,14 @@ export async function* mergedLines(
   };
   nodes.forEach(add);
   const order = new LineOrder();
-  const histories = await mapConcurrent([...logs.values()], NODES_AT_ONCE_MAX, (log) => log.history());
+  const kept = new KeptLogs(query.since);
+  const histories = await mapConcurrent([...logs.values()], NODES_AT_ONCE_MAX, (log) => log.history(kept));
   for (const line of histories.flat()) order.add(line);
   const history = order.take();
-  yield history.slice(Math.max(0, history.length - query.last));
+  const isAsked = query.request === undefined || history.length === 0;
+  // The notes are printed first, because the caller may throw if there is no line.
+  if (isAsked) kept.say();
+  yield listing({ lines: history, hasMore: history.length > query.last }, query.last);
   if (!query.follow) {
     const failures = [...logs.values()].flatMap(({ failure }) => failure ?? []);
     if (failures.length === logs.size) throw new CellError(failures[0]!.code, "reading logs: no node has answered");

@@ -1,22 +1,23 @@
-import { answerWithin, CellError, pathTimeoutMs, SECOND, stagedName, toCellError } from "../../../lib/base/mod.ts";
-import { currentStage } from "../../../lib/host/home/mod.ts";
 import {
-  ALL_SERVICES,
-  findRequestLines,
-  followLogs,
-  LINES_MAX,
-  loggedServices,
-  type LogLine,
-  readLogs,
-} from "../../../lib/host/logs/mod.ts";
+  answerWithin,
+  CellError,
+  hasReason,
+  pathTimeoutMs,
+  SECOND,
+  stagedName,
+  toCellError,
+} from "../../../lib/base/mod.ts";
+import { currentStage } from "../../../lib/host/home/mod.ts";
+import { ALL_SERVICES, isInstancesLog, LINES_MAX, loggedServices, type LogLine } from "../../../lib/host/logs/mod.ts";
 import type { Member } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, ANSWER_MS_MAX, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { remoteSession } from "../../remote/current_session.ts";
 import { say } from "../../terminal/stderr.ts";
-import { agentLines } from "./agent_lines.ts";
+import type { KeptLogs } from "./kept_logs.ts";
 import type { NodeLine } from "./line_order.ts";
 import { LogCursor } from "./log_cursor.ts";
-import { isSelected, type LogSelection } from "./log_selection.ts";
+import type { LogSelection } from "./log_selection.ts";
+import { agentSource, filesSource, type Listeners, selectedLines } from "./log_source.ts";
 import { reportGaps } from "../../command/incomplete_answer.ts";
 
 /** A node whose logs are read. */
@@ -42,11 +43,11 @@ export class NodeLogs {
     private readonly only?: readonly string[],
   ) {}
 
-  /** The last lines of each log. */
-  async history(): Promise<NodeLine[]> {
+  /** The last lines of each log. `kept` learns where the logs begin. */
+  async history(kept: KeptLogs): Promise<NodeLine[]> {
     const logs: LogLine[][] = [];
     try {
-      for (const service of await this.#inTime(this.#services())) logs.push(await this.#lastLines(service));
+      for (const service of await this.#inTime(this.#services())) logs.push(await this.#lastLines(service, kept));
       this.sinceMs = this.query.since?.getTime() ?? 0;
     } catch (error) {
       this.#fail(error);
@@ -77,7 +78,7 @@ export class NodeLogs {
     if (this.#hasFiles) return isFiltered ? loggedServices().filter(isWanted) : [service];
     const agent = await (this.#agent ??= connectToAgent({ node: this.node.id, timeoutMs: ANSWER_MS_MAX }));
     if (request !== undefined) return [service];
-    if (isFiltered) return (await agent.status()).services.map(({ name }) => name).filter(isWanted);
+    if (isFiltered) return (await servicesWithLogs(agent)).filter(isWanted);
     try {
       await Array.fromAsync(agent.logs({ service, last: 0, follow: false }));
       return [service];
@@ -87,16 +88,17 @@ export class NodeLogs {
     }
   }
 
-  async #lastLines(service: string): Promise<LogLine[]> {
+  async #lastLines(service: string, kept: KeptLogs): Promise<LogLine[]> {
     // Fetch at least one line even if none is to be shown, because the newest line sets the position from which the log
     // is followed.
     const last = Math.max(1, this.query.last);
-    const stream = this.#open({ ...this.query, service, last, follow: false });
+    let progress = 0;
+    const stream = this.#open({ ...this.query, service, last, follow: false }, { kept, onProgress: () => progress++ });
     const lines: LogLine[] = [];
-    const reading = Array.fromAsync(stream, (line) => lines.push(line));
-    // A long log does not time out as long as lines keep arriving.
-    for (let count = 0; await answerWithin(reading, this.#answerMsMax) === undefined; count = lines.length) {
-      if (lines.length === count) throw silence();
+    const reading = Array.fromAsync(stream, (line) => (progress++, lines.push(line)));
+    // A long log or search does not time out as long as the node keeps answering.
+    for (let count = 0; await answerWithin(reading, this.#answerMsMax) === undefined; count = progress) {
+      if (progress === count) throw silence();
     }
     const cursor = new LogCursor(this.query.since?.getTime() ?? 0);
     for (const line of lines) cursor.advance(line);
@@ -104,7 +106,7 @@ export class NodeLogs {
     // the next millisecond then.
     const isCut = lines.length === last && lines[0]!.time.getTime() === cursor.sinceMs;
     this.#cursors.set(service, isCut ? new LogCursor(cursor.sinceMs + 1) : cursor);
-    return lines.filter((line) => isSelected(line, this.query));
+    return lines;
   }
 
   async #follow(service: string, take: (line: NodeLine) => Promise<void>): Promise<void> {
@@ -125,12 +127,11 @@ export class NodeLogs {
   }
 
   /** Opens a stream of log lines. It is empty if the node has no such log. */
-  async *#open(query: LogSelection): AsyncGenerator<LogLine, void, void> {
-    const wanted = { ...query, ...query.since && { sinceMs: query.since.getTime() } };
+  async *#open(query: LogSelection, listeners?: Listeners): AsyncGenerator<LogLine, void, void> {
+    const { name } = this.node;
     try {
-      if (!this.#hasFiles) yield* this.#agent === undefined ? [] : agentLines(await this.#agent, query);
-      else if (query.request !== undefined) yield* findRequestLines(query.service, query.request);
-      else yield* (query.follow ? followLogs : readLogs)(query.service, wanted);
+      const source = this.#hasFiles ? filesSource(name) : this.#agent && agentSource(name, await this.#agent);
+      if (source !== undefined) yield* selectedLines(source, query, listeners);
     } catch (error) {
       if (toCellError(error).code !== "NOT_FOUND") throw error;
     }
@@ -164,6 +165,16 @@ export class NodeLogs {
     // Ignore a failed connection here, since `#fail` has already reported it.
     void this.#agent?.then((agent) => agent.close()).catch(() => {});
     this.#agent = undefined;
+  }
+}
+
+/** Returns the services that have a log on a node, also those that have moved away. An older agent names those that it has. */
+async function servicesWithLogs(agent: AgentClient): Promise<string[]> {
+  try {
+    return (await agent.logNames()).filter(isInstancesLog);
+  } catch (error) {
+    if (!hasReason(error, "no-method")) throw error;
+    return (await agent.status()).services.map(({ name }) => name);
   }
 }
 

@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import type { Variables } from "../../fleet/artifacts/mod.ts";
 import { bundlesFolder, type Claim, home, keysDirectory, nameOwners, type NodeSettings } from "../../host/home/mod.ts";
+import { LogArchiver } from "../../host/logs/mod.ts";
 import { closedNetworks } from "../../host/sandbox/mod.ts";
 import { KEPT_FOLDER_VARIABLE } from "../../image/container/mod.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
@@ -18,7 +19,7 @@ import { AccessService, GrantBook, ServiceNames } from "../rights/mod.ts";
 import { RunsService, RunWatch } from "../runs/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
-import type { StateStore } from "../../state/mod.ts";
+import { isLent, type StateStore } from "../../state/mod.ts";
 import { Supervisor } from "../supervisor/mod.ts";
 import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
@@ -67,6 +68,7 @@ export class AgentParts {
   readonly history: HistoryRecorder;
   readonly grants: GrantBook;
   readonly runs: RunWatch;
+  readonly logArchiver: LogArchiver;
   /** The objects that handle the agent's RPC methods. */
   readonly handlers: readonly object[];
   readonly #restored: RestoredNode;
@@ -121,6 +123,11 @@ export class AgentParts {
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
     const { deployed } = local.supervisor;
     this.openHost = new HostAdapter({ deployed, command: options.hostCommand, log });
+    this.logArchiver = new LogArchiver({
+      isDeployed: (service) => deployed.get(service) !== undefined,
+      isLent: (service) => isLent(deployed.get(service) ?? { releases: [] }),
+      log,
+    });
     this.workers = new NodeWorkers(local.supervisor, leases, inherited, claim);
     this.roleRenewal = new RoleRenewal(local, node, this.kept, settings.gateway, options);
     this.history = new HistoryRecorder({

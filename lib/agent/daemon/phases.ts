@@ -31,6 +31,7 @@ export function phasesOf(parts: AgentParts): Phases {
       { open: () => leases.prepare() },
       // The results of deliveries arrive until the network is off.
       { pause: () => events.flushed() },
+      parts.logArchiver,
     ],
 
     network: [

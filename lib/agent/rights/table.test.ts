@@ -56,10 +56,10 @@ test("a deploy-only key calls these methods, and no other", () => {
   expect(withRule("any")).toBe(
     "appMembers blobOffset builder capacity cluster dataStatus delayedStatus discover downloadImage " +
       "endsForPort eventParties eventsStatus findings fleet follow followKept gap guards imageNodes instances " +
-      "kept keptFailure latestPackage lockApp logs logsWithRequests look machine members nodeExposures offerNews" +
+      "kept keptFailure latestPackage lockApp logNames logs logsWithRequests look machine members nodeExposures offerNews" +
       " origins packageFilePages packageFiles packageImages packageImports packagedApps portNews publicNode " +
       "publicPorts pullImage readings releaseCommit releases renewCertificate requestLines resolveImage " +
-      "retainedSecrets retryPort sandboxWarnings scaling schedules schemaChanges secrets secretsLostWith " +
+      "retainedSecrets retryPort sandboxWarnings scaling schedules schemaChanges searchLogs secrets secretsLostWith " +
       "serviceImports services sites speciesSchema status storeBlob storePackage storePackageChanges tryBackup " +
       "tunnel unfitFor visitSite waitingApp whereabouts",
   );

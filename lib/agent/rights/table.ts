@@ -109,6 +109,13 @@ const TABLE: Table = {
     },
   },
   logs: LOGS, logsWithRequests: LOGS, requestLines: { ...LOG_LINES, on: logged },
+  logNames: { ...VIEW, ...ANY, shows: (names, rights) => names.filter((name) => rights.owns(serviceOfLog(name))) },
+  // Filtering the answer would not do: its limit and its duration tell whether another's log has a text.
+  searchLogs: {
+    ...VIEW, ...ANY,
+    on: ({ logs }) => logs.map(serviceOfLog),
+    when: (rights, { logs }) => logs.every((name) => rights.owns(serviceOfLog(name))),
+  },
 
   // One service.
   kept: { ...VIEW_ONE, ...ANY }, whereabouts: { ...VIEW_ONE, ...ANY }, keptFailure: { ...VIEW_ONE, ...ANY },

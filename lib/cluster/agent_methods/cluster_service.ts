@@ -10,7 +10,10 @@ import {
   type CredentialsRequest,
   findMember,
   type IssuedCredentials,
+  type LogPage,
   type LogQuery,
+  type LogsApi,
+  type LogSearch,
   type Member,
   type RemoteLogLine,
   type RequestLogLine,
@@ -18,7 +21,8 @@ import {
 import { measureRtt, NO_COORDINATES } from "../coordinates/mod.ts";
 import { latestPackage, packageManifest } from "../../package/mod.ts";
 import { receivePackage } from "./receive_package.ts";
-import { logLines, requestLines } from "./serve_node_logs.ts";
+import { logGroups } from "../../host/logs/mod.ts";
+import { logLines, logPages, requestLines } from "./serve_node_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
 import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";
@@ -28,7 +32,7 @@ import { assertStageReaches } from "../../service/mod.ts";
 const FILES_PER_PAGE = 2000;
 
 /** Implements the agent's cluster methods, except the membership methods, which are in `AuthorityService`. */
-export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "leave" | "lookup"> {
+export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "leave" | "lookup">, LogsApi {
   /** `disk.makeRoom` prepares for a new package, and spares the package `base`. */
   constructor(
     private readonly clusterOfNode: Cluster,
@@ -160,5 +164,13 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
 
   requestLines(service: string, request: string): AsyncGenerator<RequestLogLine, void, void> {
     return requestLines(service, request);
+  }
+
+  logNames(): Promise<string[]> {
+    return Promise.resolve(logGroups());
+  }
+
+  searchLogs(search: LogSearch): AsyncGenerator<LogPage, void, void> {
+    return logPages(search);
   }
 }

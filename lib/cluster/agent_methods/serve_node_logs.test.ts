@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { TemporaryHome } from "../../host/logs/testing/temporary_home.ts";
-import { FOLLOWERS_OF_LOGS_MAX, logLines } from "./serve_node_logs.ts";
+import { FOLLOWERS_OF_LOGS_MAX, logLines, logPages, SEARCHES_MAX } from "./serve_node_logs.ts";
 
 const line = (second: number, text: string) => `2026-11-21T12:00:0${second}.000Z o ${text}\n`;
 
@@ -75,4 +75,27 @@ test("more followers than there is room for are refused, and there is room again
   expect((await late.next()).value).toMatchObject({ text: "three" });
   controller.abort();
   for (const follower of [...followers, late]) await follower.return();
+});
+
+test.each([
+  { limit: -1 },
+  { limit: 1e9 },
+  { instance: 0 },
+  { slowerMs: NaN },
+  { request: "17" },
+  { grep: "x".repeat(1001) },
+  { words: Array.from({ length: 33 }, () => "x") },
+])("a search past a limit is refused: %#", (wrong) => {
+  expect(() => logPages({ logs: ["hello"], limit: 1, ...wrong })).toThrow("expected");
+});
+
+test("more searches than there is room for are refused, and there is room again when one has ended", async () => {
+  using place = new TemporaryHome();
+  withLogs(place);
+  const search = () => logPages({ logs: ["hello", "../x"], limit: 5, grep: "tw" });
+  const searches = Array.from({ length: SEARCHES_MAX }, search);
+  await Promise.all(searches.map((one) => one.next()));
+  await expect(search().next()).rejects.toMatchObject({ code: "RESOURCE_EXHAUSTED" });
+  await Promise.all(searches.map((one) => one.return()));
+  expect(await Array.fromAsync(search())).toMatchObject([{ lines: [{ text: "two" }], end: { hasMore: false } }]);
 });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DAY, SECOND } from "../../base/mod.ts";
 import { formatAccess, parseAccess } from "./access_line.ts";
 import { AccessLogs } from "./access_logs.ts";
-import { LOG_BYTES_MAX } from "./log_file.ts";
+import { WAITING_BYTES_MAX } from "./rotation.ts";
 import { accessLoggedServices, loggedServices, logPaths, removeLogs } from "./log_paths.ts";
 import { readLogs } from "./read_logs.ts";
 
@@ -54,23 +54,23 @@ test("a client's text stays in its field, and is cut", () => {
   });
 });
 
-test("a busy service stays within its own bound, and a stop writes the last lines", () => {
+test("a busy service stays within its own bound, and a stop writes the last lines", async () => {
   const logs = new AccessLogs(() => true, stopping.signal);
   logs.add("quiet", ENTRY);
-  for (let count = 0; count < 20_000; count++) logs.add("busy", { ...ENTRY, path: "/".repeat(500) });
-  expect(readLogs("quiet.access")).toEqual([]);
+  for (let count = 0; count < 130_000; count++) logs.add("busy", { ...ENTRY, path: "/".repeat(500) });
+  expect(await readLogs("quiet.access")).toEqual([]);
   stopping.abort();
-  expect(readLogs("quiet.access").map(({ text }) => parseAccess(text))).toEqual([ENTRY]);
+  expect((await readLogs("quiet.access")).map(({ text }) => parseAccess(text))).toEqual([ENTRY]);
   for (const path of Object.values(logPaths("busy.access"))) {
-    expect(statSync(path).size).toBeLessThanOrEqual(LOG_BYTES_MAX);
+    expect(statSync(path).size).toBeLessThanOrEqual(WAITING_BYTES_MAX);
   }
   expect(loggedServices()).toEqual([]);
 });
 
-test("a log goes with its service, or a week after the last request for a service that is gone", () => {
+test("a log goes with its service, or 14 days after the last request for a service that is gone", () => {
   const logs = new AccessLogs((service) => service === "kept", stopping.signal);
   for (const service of ["kept", "gone", "removed"]) logs.add(service, ENTRY);
-  jest.advanceTimersByTime(6 * DAY);
+  jest.advanceTimersByTime(13 * DAY);
   removeLogs("removed");
   expect(accessLoggedServices().sort()).toEqual(["gone", "kept"]);
   jest.advanceTimersByTime(2 * DAY);

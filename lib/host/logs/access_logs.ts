@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
-import { DAY, HOUR, KIB, MS, succeeds } from "../../base/mod.ts";
+import { HOUR, KIB, MS, succeeds } from "../../base/mod.ts";
 import { type AccessEntry, formatAccess } from "./access_line.ts";
+import { KEPT_MS } from "./archive_share.ts";
 import { LogFile } from "./log_file.ts";
 import { endLine, linePrefix } from "./log_line.ts";
 import { accessLoggedServices, accessLogName, logPaths, removeLog } from "./log_paths.ts";
@@ -8,10 +9,6 @@ import { accessLoggedServices, accessLogName, logPaths, removeLog } from "./log_
 /** Lines are written after this time, or when they reach this length. */
 const BATCH_MS = 100 * MS;
 const BATCH_LENGTH_MAX = 64 * KIB;
-/**
- * How long the log of an unknown service is kept after its last write. The service may only be on an unreachable node.
- */
-const ORPHAN_MS_MAX = 7 * DAY;
 
 interface Batch {
   readonly file: LogFile;
@@ -63,8 +60,10 @@ function write(batch: Batch): void {
   batch.lines = 0;
 }
 
+/** An unknown service may only be on an unreachable node, so its log stays as long as an archive does. */
 function removeOrphans(exists: (service: string) => boolean): void {
   for (const name of accessLoggedServices().filter((service) => !exists(service)).map(accessLogName)) {
-    if (Date.now() - statSync(logPaths(name).current).mtimeMs > ORPHAN_MS_MAX) removeLog(name);
+    const found = statSync(logPaths(name).current, { throwIfNoEntry: false });
+    if (found !== undefined && Date.now() - found.mtimeMs > KEPT_MS) removeLog(name);
   }
 }

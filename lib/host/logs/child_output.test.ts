@@ -3,9 +3,9 @@ import { appendFileSync, writeSync } from "node:fs";
 import { appendSystemLine, ChildOutput, LogFile, readLogs } from "./mod.ts";
 import { TemporaryHome } from "./testing/temporary_home.ts";
 
-const logged = (): string[] => readLogs("db").map(({ stream, text }) => `${stream} ${text}`);
+const logged = async (): Promise<string[]> => (await readLogs("db")).map(({ stream, text }) => `${stream} ${text}`);
 
-test("a child's line is logged when it has ended, and before what the process says after it", () => {
+test("a child's line is logged when it has ended, and before what the process says after it", async () => {
   using _ = new TemporaryHome();
   const log = new LogFile("db@1");
   const output = new ChildOutput(log, "stdout");
@@ -15,13 +15,13 @@ test("a child's line is logged when it has ended, and before what the process sa
   writeSync(output.pipe.writeFd, "ok\nno end");
   output.flush();
   output.unref();
-  expect(logged()).toEqual(["stdout first", "system is up", "stdout working ... ok", "stdout no end"]);
+  expect(await logged()).toEqual(["stdout first", "system is up", "stdout working ... ok", "stdout no end"]);
 });
 
-test("a note of the agent stands alone behind an open line of native code", () => {
+test("a note of the agent stands alone behind an open line of native code", async () => {
   using home = new TemporaryHome();
   appendSystemLine("db@1", "first");
   appendFileSync(home.log("db@1.log"), "working ... ");
   appendSystemLine("db@1", "is up");
-  expect(logged()).toEqual(["system first", "native working ... ", "system is up"]);
+  expect(await logged()).toEqual(["system first", "native working ... ", "system is up"]);
 });

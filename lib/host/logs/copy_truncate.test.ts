@@ -1,12 +1,25 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
-import { appendFileSync, closeSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, writeSync } from "node:fs";
+import {
+  appendFileSync,
+  closeSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LOG_BYTES_MAX, LogFile } from "./log_file.ts";
+import { LogFile } from "./log_file.ts";
 import { logPaths } from "./log_paths.ts";
 import { LogTail } from "./log_tail.ts";
 import { makeLogFiles } from "./copy_truncate.ts";
+import { LOG_BYTES_MAX, WAITING_BYTES_MAX } from "./rotation.ts";
 import { SandboxLogWatcher } from "./sandbox_log_watcher.ts";
+import { archiveNow } from "./testing/archive_now.ts";
+import { LOSS_NOTE } from "./log_line.ts";
 
 const INSTANCE = "hello@1";
 const homeBefore = process.env["CELL_HOME"];
@@ -18,7 +31,7 @@ afterEach(() => {
   else process.env["CELL_HOME"] = homeBefore;
 });
 
-test("a log that stays in place keeps its files and its bound, and a follower loses no line", () => {
+test("a log that stays in place keeps its files and its bound, and a follower loses no line", async () => {
   const inodes = () => makeLogFiles(INSTANCE).map((path) => statSync(path).ino);
   const before = inodes();
   const log = new LogFile(INSTANCE, { staysInPlace: true });
@@ -30,6 +43,7 @@ test("a log that stays in place keeps its files and its bound, and a follower lo
     if (number % 400 !== 0) continue;
     // By now the file may be longer than it was when the follower left it.
     for (let lines; (lines = tail.read()).length > 0;) read.push(...lines.map(({ text }) => parseInt(text)));
+    await archiveNow();
   }
   log.close();
   expect(read).toEqual(Array.from({ length: count }, (_, index) => index + 1));
@@ -40,10 +54,12 @@ test("a log that stays in place keeps its files and its bound, and a follower lo
 test("the agent rotates a log that is written past its bound", () => {
   const watched = new SandboxLogWatcher(INSTANCE);
   const { current, old } = logPaths(INSTANCE);
-  appendFileSync(current, `${"x".repeat(3 * LOG_BYTES_MAX)}last\n`);
+  truncateSync(current, 2 * WAITING_BYTES_MAX);
+  appendFileSync(current, "last\n");
   watched.look();
   watched.close();
-  expect([statSync(current).size, statSync(old).size]).toEqual([0, 2 * LOG_BYTES_MAX]);
+  expect(readFileSync(current, "utf8").slice(24)).toBe(` s ${LOSS_NOTE}\n`);
+  expect(statSync(old).size).toBe(2 * LOG_BYTES_MAX);
   expect(readFileSync(old, "latin1").slice(-5)).toBe("last\n");
 });
 

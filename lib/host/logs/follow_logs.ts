@@ -2,7 +2,8 @@ import { MS, pollWithin } from "../../base/mod.ts";
 import type { LogLine } from "./log_line.ts";
 import { loggedInstances } from "./log_paths.ts";
 import { LogTail } from "./log_tail.ts";
-import { mergeLast, type ReadLogsOptions, snapshots } from "./read_logs.ts";
+import { snapshotOf } from "./log_snapshot.ts";
+import { mergeLast, type ReadLogsOptions } from "./read_logs.ts";
 
 /** The interval at which the files are polled. */
 const POLL_MS = 100 * MS;
@@ -24,10 +25,10 @@ export async function* followLogs(
   service: string,
   { signal, last = 0, ...options }: FollowLogsOptions = {},
 ): AsyncGenerator<LogLine, void, void> {
-  const logs = snapshots(service, options.instance);
+  const logs = loggedInstances(service, options.instance).map(snapshotOf);
   using stack = new DisposableStack();
   const tails = new Map(logs.map(({ instance, parts }) => [instance, stack.use(new LogTail(instance, parts[0]))]));
-  yield* mergeLast(logs, { ...options, last });
+  yield* await mergeLast(logs, { ...options, last });
   const readAll = (): LogLine[][] => {
     for (const instance of loggedInstances(service, options.instance)) {
       if (!tails.has(instance)) tails.set(instance, stack.use(new LogTail(instance)));

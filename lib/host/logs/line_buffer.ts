@@ -3,8 +3,13 @@ import { LINE_BYTES_MAX, PREFIX_LENGTH, SUFFIX_LENGTH } from "./log_line.ts";
 /**
  * The length of the longest line that Cell writes, including the truncation note. Native code may write longer lines.
  */
-const RAW_BYTES_MAX = LINE_BYTES_MAX + PREFIX_LENGTH + SUFFIX_LENGTH + 64;
+export const RAW_BYTES_MAX: number = LINE_BYTES_MAX + PREFIX_LENGTH + SUFFIX_LENGTH + 64;
 const NOTHING = new Uint8Array(0);
+
+/** Returns the text of a line's bytes, cut as `LineBuffer` cuts it. */
+export function decodeLine(bytes: Buffer): string {
+  return bytes.length > RAW_BYTES_MAX ? `${bytes.toString("utf8", 0, RAW_BYTES_MAX)} [cut]` : bytes.toString();
+}
 
 /** Assembles a line from chunks. Bytes beyond the maximum length are dropped. */
 export class LineBuffer {
@@ -17,10 +22,6 @@ export class LineBuffer {
 
   append(piece: Uint8Array): void {
     this.#keep(this.#bytes, piece);
-  }
-
-  prepend(piece: Uint8Array): void {
-    this.#keep(piece, this.#bytes);
   }
 
   /** Returns the line and empties the buffer. */

@@ -14,9 +14,10 @@ import {
 import { KIB, MIB } from "../../base/mod.ts";
 import { eachAtTime } from "../../base/testing/mod.ts";
 import { logsDirectory } from "../home/mod.ts";
-import { LOG_BYTES_MAX } from "./log_file.ts";
 import { LINE_BYTES_MAX } from "./log_line.ts";
 import { appendSystemLine, LogFile } from "./mod.ts";
+import { LOG_BYTES_MAX, WAITING_BYTES_MAX } from "./rotation.ts";
+import { archiveNow } from "./testing/archive_now.ts";
 import { TemporaryHome } from "./testing/temporary_home.ts";
 
 const AT = Date.UTC(2026, 10, 21, 12, 0, 0, 123);
@@ -89,12 +90,13 @@ test("a cut never parts a character, and lines at the bound are whole", () => {
   expect(fourth).toContain("😀 [cut");
 });
 
-test("the file is rotated before it exceeds its bound, and one old file is kept", () => {
+test("the file is rotated before it exceeds its bound, and one old file is kept", async () => {
   using home = new TemporaryHome();
   const log = open();
   for (let line = 0; line < 1000; line++) {
     log.line("stdout", `${"x".repeat(10 * KIB)} ${line}`);
     expect(statSync(home.log("hello@1.log")).size).toBeLessThanOrEqual(LOG_BYTES_MAX);
+    if (line === 500) await archiveNow();
   }
   const lines = ["hello@1.log.1", "hello@1.log"].flatMap((name) =>
     readFileSync(home.log(name), "utf8").trim().split("\n")
@@ -113,6 +115,7 @@ test("a log that has become too large by what others wrote is rotated when its s
   log.checkSize();
   expect(statSync(home.log("hello@1.log")).size).toBe(0);
   fill();
+  rmSync(home.log("hello@1.log.1"));
   open();
   expect(statSync(home.log("hello@1.log")).size).toBe(0);
 });
@@ -123,10 +126,10 @@ test("a child that goes on writing into the old file after a rotation fills no d
   log.line("stdout", "before");
   const child = openSync(home.log("hello@1.log"), "a");
   const old = (): number => statSync(home.log("hello@1.log.1")).size;
-  for (let block = 0; block < 20; block++) {
+  for (let block = 0; block < 80; block++) {
     writeSync(child, "z".repeat(LOG_BYTES_MAX / 2));
     log.checkSize();
-    if (block > 1) expect(old()).toBeLessThan(4 * LOG_BYTES_MAX);
+    if (block > 1) expect(old()).toBeLessThan(2 * WAITING_BYTES_MAX);
   }
   closeSync(child);
   log.line("stdout", "after");

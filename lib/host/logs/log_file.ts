@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, renameSync, statSync, truncateSync, writeSync } from "node:fs";
-import { KIB, MIB, orElse, tolerating } from "../../base/mod.ts";
+import { KIB, orElse, tolerating } from "../../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
 import { truncateLine } from "./truncate_line.ts";
 import { endLine, LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
@@ -7,13 +7,10 @@ import { assertLogName, type LogPaths, logPaths } from "./log_paths.ts";
 import { copyTruncate, LOG_MODE } from "./copy_truncate.ts";
 import { withoutSecrets } from "./hidden_secrets.ts";
 import { OutputGuard } from "./output_guard.ts";
+import { LOG_BYTES_MAX, lossLine, nextRotation, WAITING_BYTES_MAX } from "./rotation.ts";
 
-/** The size at which a log is rotated. Together with the old file, a log takes twice this on disk. */
-export const LOG_BYTES_MAX = 4 * MIB;
-/**
- * The old file is emptied at this multiple of `LOG_BYTES_MAX`. A child started before a rotation keeps writing to it.
- */
-const OLD_FILE_FACTOR_MAX = 4;
+/** The old file is emptied at this size. A child started before a rotation keeps writing to it. */
+const OLD_FILE_BYTES_MAX = 2 * WAITING_BYTES_MAX;
 const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;
 
 /** A writer rechecks the file's size after writing this many bytes, because other processes also write to it. */
@@ -62,6 +59,8 @@ export class LogFile {
   #guard: OutputGuard | undefined;
   #inode = 0;
   #size = 0;
+  /** The size up to which the log may grow without another look at its old file. */
+  #rotatesAtBytes = LOG_BYTES_MAX;
   #unchecked = 0;
   #lostLines = 0;
   #lostWhy = "";
@@ -154,9 +153,9 @@ export class LogFile {
       const found = statSync(this.#paths.current, { throwIfNoEntry: false });
       if (found === undefined || found.ino !== this.#inode) return this.#reopen(this.#paths);
       this.#size = found.size;
-      if (found.size >= LOG_BYTES_MAX) this.#rotate(this.#paths);
+      if (found.size >= LOG_BYTES_MAX) this.#rotateIfDue(this.#paths, 1);
       const old = statSync(this.#paths.old, { throwIfNoEntry: false });
-      if (old !== undefined && old.size >= OLD_FILE_FACTOR_MAX * LOG_BYTES_MAX) truncateSync(this.#paths.old);
+      if (old !== undefined && old.size >= OLD_FILE_BYTES_MAX) truncateSync(this.#paths.old);
     } catch (error) {
       this.#lost(0, error);
     }
@@ -182,7 +181,9 @@ export class LogFile {
     try {
       if (!this.options.isRelayed) {
         if (this.#fd === undefined || this.#paths === undefined) return this.#lostUnopened(lines, bytes.length);
-        if (this.#size > 0 && this.#size + bytes.length > LOG_BYTES_MAX) this.#rotate(this.#paths);
+        if (this.#size > 0 && this.#size + bytes.length > this.#rotatesAtBytes) {
+          this.#rotateIfDue(this.#paths, bytes.length);
+        }
       }
       const written = writeSync(this.#fd ?? STDOUT, bytes);
       this.#size += written;
@@ -220,18 +221,26 @@ export class LogFile {
     this.#lostWhy = (error instanceof Error ? error.message : String(error)).replaceAll("\n", " ");
   }
 
-  #rotate(paths: LogPaths): void {
+  /** Rotates the log if it has no room for `addedBytes`. Its room is larger while the old file waits for the agent. */
+  #rotateIfDue(paths: LogPaths, addedBytes: number): void {
+    // Another writer may have rotated the log, and the old file that now waits for the agent is then this one's.
+    if (!this.options.staysInPlace && statSync(paths.current, { throwIfNoEntry: false })?.ino !== this.#inode) {
+      return this.#reopen(paths);
+    }
+    const { atBytes, isLossy } = nextRotation(paths);
+    this.#size = fstatSync(this.#fd!).size;
+    this.#rotatesAtBytes = atBytes;
+    if (this.#size + addedBytes <= atBytes) return;
+    this.#rotatesAtBytes = LOG_BYTES_MAX;
     if (this.options.staysInPlace) {
       this.#size = 0;
-      // Check the size again, because the agent may have rotated the log since the last check.
-      if (fstatSync(this.#fd!).size >= LOG_BYTES_MAX / 2) copyTruncate(paths, 2 * LOG_BYTES_MAX);
-      return;
+      copyTruncate(paths, OLD_FILE_BYTES_MAX - LOG_BYTES_MAX);
+    } else {
+      // Another writer can still rotate between the check and the rename.
+      tolerating(["ENOENT"], () => renameSync(paths.current, paths.old));
+      this.#reopen(paths);
     }
-    // Skip the rename if a draining predecessor has already rotated the file, or if it was removed.
-    // Another writer can still do so between the check and the rename.
-    const found = statSync(paths.current, { throwIfNoEntry: false });
-    if (found?.ino === this.#inode) tolerating(["ENOENT"], () => renameSync(paths.current, paths.old));
-    this.#reopen(paths);
+    if (isLossy) this.#size += writeSync(this.#fd!, lossLine());
   }
 
   #reopen(paths: LogPaths): void {
@@ -246,6 +255,7 @@ export class LogFile {
     const { ino, size } = fstatSync(fd);
     this.#inode = ino;
     this.#size = size;
+    this.#rotatesAtBytes = LOG_BYTES_MAX;
     return fd;
   }
 

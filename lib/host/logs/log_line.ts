@@ -25,6 +25,16 @@ export interface LogLine {
   readonly request?: string;
 }
 
+/** The first line after a rotation that has dropped lines. */
+export const LOSS_NOTE = "earlier lines are missing: the agent did not archive them in time";
+/** The beginning of the line that stands for a file of the archive that cannot be read. */
+export const DAMAGE_NOTE = "lines are missing here: this file is damaged: ";
+
+/** Whether a line says that lines are missing. */
+export function isGapNote({ stream, text }: LogLine): boolean {
+  return stream === "system" && (text === LOSS_NOTE || text.startsWith(DAMAGE_NOTE));
+}
+
 /** The number of hex digits in the id of an HTTP request. */
 export const REQUEST_ID_LENGTH = 16;
 const REQUEST_ID = /^[0-9a-f]{16}$/;

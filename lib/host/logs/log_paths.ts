@@ -1,6 +1,6 @@
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { CellError, tolerating } from "../../base/mod.ts";
 import {
   assertServiceName,
   compareInstances,
@@ -15,6 +15,7 @@ const SUFFIX = ".log";
 /** The suffix of an access log's name. It cannot collide with a service's name, which has no dot. */
 const ACCESS = ".access";
 const REPEATS = ".repeats";
+const ARCHIVE = "archive";
 /** More instances than this are not listed in an error. */
 const INSTANCES_SHOWN_MAX = 10;
 
@@ -34,6 +35,12 @@ export function logPaths(instance: string): LogPaths {
   assertLogName(instance);
   const current = join(logsDirectory(), `${instance}${SUFFIX}`);
   return { current, old: `${current}.1` };
+}
+
+/** Returns the folder with the compressed lines of a log. Throws like `logPaths`. */
+export function archiveFolder(log: string): string {
+  assertLogName(log);
+  return join(logsDirectory(), ARCHIVE, log);
 }
 
 /** The name of a service's access log. The functions of this module take it in place of a service or an instance. */
@@ -56,10 +63,36 @@ export function repeatsLogName(gateway: string): string {
   return gateway + REPEATS;
 }
 
-/** The names of all logs that a service, or `ALL_SERVICES`, may have: of instances, of accesses and of repeats. */
-export function logsOf(service: string): string[] {
-  if (service === ALL_SERVICES) return logNames().filter(isLogName).sort();
-  return [...loggedInstances(service), accessLogName(service), repeatsLogName(service)];
+/** The name by which a search selects a log: the service for an instance's log, and otherwise the log's own name. */
+export function groupOfLog(log: string): string {
+  return parseInstanceId(log)?.service ?? log;
+}
+
+/** Whether a group is one of those that `ALL_SERVICES` stands for. */
+export function isInstancesLog(group: string): boolean {
+  return isServiceName(group) && group !== NUCLEUS;
+}
+
+/** The groups that a service may have: of its instances, of its accesses and of its repeats. */
+export function groupsOf(service: string): string[] {
+  return [service, accessLogName(service), repeatsLogName(service)];
+}
+
+/** The sorted names of the groups that have a log, such as "nucleus", "web" and "web.access". */
+export function logGroups(): string[] {
+  return [...new Set(storedLogs().map(groupOfLog))].sort();
+}
+
+/** The logs of some groups, with instances in their order. `number` selects one instance of each. */
+export function logsOfGroups(groups: readonly string[], number?: number): string[] {
+  const wanted = new Set(groups);
+  const others = storedLogs().filter((log) => wanted.has(log) && parseInstanceId(log) === undefined);
+  return [...loggedInstances(undefined, number).filter((log) => wanted.has(groupOfLog(log))), ...others];
+}
+
+/** The sorted names of all logs. */
+export function storedLogs(): string[] {
+  return logNames().filter(isLogName).sort();
 }
 
 /** The services that have an access log. */
@@ -82,7 +115,7 @@ function isLogName(name: string): boolean {
  * filters.
  */
 export function loggedInstances(service?: string, number?: number): string[] {
-  if (service !== undefined && isAccessLogName(service)) return existsSync(logPaths(service).current) ? [service] : [];
+  if (service !== undefined && isAccessLogName(service)) return logsOfGroups([service]);
   const isWanted = (name: string): boolean => service === ALL_SERVICES ? name !== NUCLEUS : name === (service ?? name);
   const ids = logNames().flatMap((name) => parseInstanceId(name) ?? [])
     .filter((id) => isWanted(id.service) && (number === undefined || id.number === number));
@@ -96,14 +129,15 @@ export function loggedServices(): string[] {
 
 /** Removes all logs of a service. A writer that still runs begins a new file. */
 export function removeLogs(service: string): void {
-  logsOf(service).forEach(removeLog);
+  logsOfGroups(groupsOf(service)).forEach(removeLog);
 }
 
-/** Removes both files of a log. */
+/** Removes both files of a log, and its archive. */
 export function removeLog(name: string): void {
   const { current, old } = logPaths(name);
   rmSync(old, { force: true });
   rmSync(current, { force: true });
+  rmSync(archiveFolder(name), { force: true, recursive: true });
 }
 
 /** Throws NOT_FOUND, with the instances that have one, when there is no log of this instance. */
@@ -115,7 +149,9 @@ export function assertInstanceLogged(service: string, number: number): void {
 }
 
 function logNames(): string[] {
-  return readdirSync(logsDirectory()).filter((name) => name.endsWith(SUFFIX)).map((name) =>
-    name.slice(0, -SUFFIX.length)
-  );
+  const folder = logsDirectory();
+  const names = readdirSync(folder);
+  const archived = names.includes(ARCHIVE) ? tolerating(["ENOENT"], () => readdirSync(join(folder, ARCHIVE))) : [];
+  const current = names.filter((name) => name.endsWith(SUFFIX)).map((name) => name.slice(0, -SUFFIX.length));
+  return [...new Set([...current, ...archived ?? []])];
 }

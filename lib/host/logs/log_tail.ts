@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
 import { KIB, tolerating } from "../../base/mod.ts";
-import type { LogSegment } from "./log_segment.ts";
+import { headOf, type LogSegment } from "./log_segment.ts";
 import { type LogLine, parseLine } from "./log_line.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
 import { LineBuffer } from "./line_buffer.ts";
@@ -8,7 +8,6 @@ import { LineBuffer } from "./line_buffer.ts";
 /** The maximum number of bytes read from one log per poll, so that the other logs get their turn. */
 const TURN_BYTES_MAX = 64 * KIB;
 const NEWLINE = 10;
-const HEAD_BYTES = 64;
 
 /** The read buffer that all logs share. */
 const block = new Uint8Array(TURN_BYTES_MAX);
@@ -134,11 +133,6 @@ export class LogTail implements Disposable {
     if (timeMs !== undefined) this.#time = new Date(timeMs);
     lines.push({ instance: this.instance, time: this.#time, ...rest });
   }
-}
-
-function headOf(fd: number): string {
-  const head = Buffer.allocUnsafe(HEAD_BYTES);
-  return head.toString("latin1", 0, readSync(fd, head, 0, HEAD_BYTES, 0));
 }
 
 function statOf(path: string): Stats | undefined {

@@ -9,8 +9,8 @@
  * them.
  *
  * **A line of an HTTP request** ends with a tab and `request=ID`. Readers return the id apart from the text. It is a
- * suffix, so that earlier versions and other tools still find each field in its place. `find_request_lines.ts` searches
- * all logs for an id, among them `logs/gateway.repeats.log`, with the failures that the gateway's log only counts.
+ * suffix, so that earlier versions and other tools still find each field in its place. A search for an id
+ * covers all logs, among them `logs/gateway.repeats.log`, with the failures that the gateway's log only counts.
  *
  * **The process writes its own log** (docs/internals/decisions/0013). It writes synchronously, so that a crash loses no
  * lines. It uses O_APPEND and one system call per message, so that the lines of two writers never mix. Descriptors 1
@@ -30,14 +30,22 @@
  * **An access log** is `logs/web.access.log` on the node of a public gateway, in the same format. The gateway writes it
  * in batches (`access_logs.ts`).
  *
+ * **The agent archives the old file** (`log_archiver.ts`): it compresses it into `logs/archive/hello@2/`, and removes what
+ * exceeds 14 days or the archive's share of the disk (`archive_share.ts`). The writer postpones its next rotation until
+ * then, so a burst loses no line (`rotation.ts`). The old file stays for the followers, and a reader skips what the archive
+ * has of it (`archive_files.ts`).
+ *
+ * **A search** (`search_logs.ts`) opens only the pieces whose names have the wanted times, and parses only the lines in
+ * which it finds the wanted bytes (`line_filter.ts`). It takes no regular expression, which could hang the agent.
+ *
  * **Files are read backwards.** To merge the last lines of many instances, the reader starts at the end of each file
  * and reads only the blocks that it needs. Timestamps order only the lines of different instances: within one instance
- * the order in the file wins, because the clock may have jumped. The reader identifies a file by its inode, so a
+ * the order in the file wins, because the clock may have jumped. The reader identifies a file by its first bytes, so a
  * concurrent rotation neither repeats nor mixes lines.
  *
  * **Turned down.** A binary log with an index: other tools cannot read it, and it needs recovery after a crash. Syslog
  * or journald: not every machine has them, they use another user's quota, and they have no limit per instance.
- * Compression: a log is already limited to 8 MiB per instance.
+ * A writer that compresses: it would pause the service, and a sandbox would need a folder that it may write.
  */
 export { followLogs } from "./follow_logs.ts";
 export { LogFile } from "./log_file.ts";
@@ -46,13 +54,27 @@ export {
   accessLogName,
   ALL_SERVICES,
   assertInstanceLogged,
+  groupsOf,
   isAccessLogName,
+  isInstancesLog,
   loggedServices,
+  logGroups,
   removeLogs,
   repeatsLogName,
   serviceOfLog,
 } from "./log_paths.ts";
-export { isCutNote, lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
+export { isCutNote, lastLines, listing, readLogs } from "./read_logs.ts";
+export {
+  collectPages,
+  commonBeginning,
+  type FoundLines,
+  LINES_MAX,
+  type LogBeginning,
+  type LogPage,
+  searchLogs,
+} from "./search_logs.ts";
+export { hasConditions, type LineConditions, LineFilter, SEARCHED_LENGTH_MAX } from "./line_filter.ts";
+export { LogArchiver } from "./log_archiver.ts";
 export { makeLogFiles } from "./copy_truncate.ts";
 export { SandboxLogWatcher } from "./sandbox_log_watcher.ts";
 export { RelayedLog } from "./relayed_log.ts";
@@ -60,5 +82,4 @@ export { appendSystemLine } from "./append_system_line.ts";
 export { ChildOutput } from "./child_output.ts";
 export { parseAccess } from "./access_line.ts";
 export { AccessLogs } from "./access_logs.ts";
-export { findRequestLines } from "./find_request_lines.ts";
 export { hideSecrets, withoutSecrets } from "./hidden_secrets.ts";

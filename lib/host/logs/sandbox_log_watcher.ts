@@ -1,14 +1,16 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, statSync } from "node:fs";
+import { appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, statSync } from "node:fs";
 import { ownedFile } from "../sys/mod.ts";
-import { LOG_BYTES_MAX } from "./log_file.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
 import { copyLog, copyTruncate, LOG_MODE } from "./copy_truncate.ts";
+import { LOG_BYTES_MAX, lossLine, WAITING_BYTES_MAX } from "./rotation.ts";
 
 /**
  * The size at which the agent rotates the log. It is twice the worker's own limit, because two concurrent rotations
  * would lose lines.
  */
-const WATCHED_BYTES_MAX = 2 * LOG_BYTES_MAX;
+const WATCHED_BYTES_MAX = 2 * WAITING_BYTES_MAX;
+/** The agent copies no more than this at once, since it does nothing else meanwhile. */
+const COPIED_BYTES_MAX = 2 * LOG_BYTES_MAX;
 
 /**
  * Watches a sandboxed worker's log from the agent. It rotates the log if a child or hostile code exceeds the size
@@ -38,8 +40,9 @@ export class SandboxLogWatcher {
     const [current, old] = [paths.current, paths.old].map((path) => statSync(path, { throwIfNoEntry: false }));
     if (current?.ino === this.#inode) this.#position = current.size;
     else this.#copyTo(paths.current);
-    if ((current?.size ?? 0) < WATCHED_BYTES_MAX && (old?.size ?? 0) < 2 * WATCHED_BYTES_MAX) return;
-    copyTruncate(paths, WATCHED_BYTES_MAX);
+    if ((current?.size ?? 0) < WATCHED_BYTES_MAX && (old?.size ?? 0) < WATCHED_BYTES_MAX) return;
+    copyTruncate(paths, COPIED_BYTES_MAX);
+    appendFileSync(paths.current, lossLine());
   }
 
   close(): void {
@@ -51,8 +54,8 @@ export class SandboxLogWatcher {
     if (size < this.#position) this.#position = 0;
     if (size === this.#position) return;
     using target = ownedFile(openSync(path, "a", LOG_MODE));
-    this.#position += copyLog(this.#fd, target.fd, this.#position, WATCHED_BYTES_MAX);
-    if (size < WATCHED_BYTES_MAX) return;
+    this.#position += copyLog(this.#fd, target.fd, this.#position, COPIED_BYTES_MAX);
+    if (size < COPIED_BYTES_MAX) return;
     ftruncateSync(this.#fd);
     this.#position = 0;
   }

@@ -21,6 +21,7 @@ import type { ReadingsApi } from "./process_counters_api.ts";
 import type { BundleApi } from "./bundle_api.ts";
 import type { ClusterBackupApi } from "./cluster_backup_api.ts";
 import type { LendApi } from "./lend_api.ts";
+import type { LogsApi } from "./logs_api.ts";
 import type { VerificationApi } from "./verification_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
 import type { OpenCallApi } from "./open_call_api.ts";
@@ -45,6 +46,7 @@ export type AgentMethods =
   & DataGateApi
   & ScalingApi
   & ClusterApi
+  & LogsApi
   & FleetApi
   & SpeciesApi
   & AppsApi

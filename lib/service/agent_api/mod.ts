@@ -44,6 +44,7 @@ export { NO_RELEASE } from "./history_api.ts";
 export type * from "./images_api.ts";
 export type * from "./keys_api.ts";
 export type * from "./lend_api.ts";
+export type * from "./logs_api.ts";
 export type * from "./verification_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";

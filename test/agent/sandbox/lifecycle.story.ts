@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { InstanceStatus } from "../../../lib/service/agent_api/mod.ts";
 import { storedSandboxes } from "../../../lib/host/sandbox/mod.ts";
 import { showSocket } from "../../../lib/host/home/mod.ts";
-import { LOG_BYTES_MAX } from "../../../lib/host/logs/log_file.ts";
+import { LOG_BYTES_MAX } from "../../../lib/host/logs/rotation.ts";
 import { allPids } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";

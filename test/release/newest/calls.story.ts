@@ -106,6 +106,11 @@ describe.skipIf(why !== undefined)(`${NEWEST_RELEASE} and this version (${why ??
     await older.ok(["logs", "newer/from-older"]);
     await newer.ok(["logs", "older/from-newer"]);
     expect((await newer.ok(["logs", "--all"])).stdout).toContain(" older/from-newer@");
+    const searched = await newer.ok(["logs", "--all", "--since", "1h", "--grep", "is up"]);
+    expect(searched.stdout).toMatch(/^(?:.* is up.*\n)+$/);
+    expect(searched.stdout).toContain(" older/from-newer@");
+    expect(searched.stderr).toContain("node older keeps only the last 8 MiB");
+    expect((await older.ok(["logs", "newer/from-older", "--since", "1h"])).stdout).toContain(" from-older@");
     const script = (node: ClusterNode, service: string) =>
       node.cell([node.write("script.ts", SCRIPT), service], { command: [process.execPath] });
     expect(await script(newer, "from-newer")).toMatchObject({ exit: 0, stdout: "repeat\n" });
