@@ -64,10 +64,11 @@ test("a search of an application finds the line, and says where the kept log beg
   expect(await texts(bob, "orders", "--grep", "order 18")).toEqual([]);
 });
 
-test.each([["--grep", ""], ["--grep", "x".repeat(1001)], ["--slower", "soon"], ["--slower", "1s", "--instance", "1"]])(
-  "a wrong search is a usage error: %#",
-  async (...args) => expect((await ann.cell(["logs", "orders", ...args])).exit).toBe(2),
-);
+test("a wrong search is a usage error", async () => {
+  for (const wrong of ["--grep=", `--grep=${"x".repeat(1001)}`, "--slower=soon", "--slower=1s --instance=1"]) {
+    expect((await ann.cell(["logs", "orders", ...wrong.split(" ")])).exit, wrong).toBe(2);
+  }
+});
 
 test("a follower gets the old matches and the new ones, each once", async () => {
   const followers = [ann, bob].map((node) => node.start(["logs", "orders", "--grep", "order 17", "-f"]));

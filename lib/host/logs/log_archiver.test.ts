@@ -175,7 +175,7 @@ test.each(["cut", "changed", "empty"])("a piece that is %s is named, and hides n
   const { path } = piecesOf("web@1")[1]!;
   const bytes = readFileSync(path);
   if (damage === "changed") bytes[bytes.length - 1]! ^= 1;
-  writeFileSync(path, bytes.subarray(0, { cut: 100, empty: 0 }[damage]));
+  writeFileSync(path, bytes.subarray(0, { cut: 100, changed: bytes.length, empty: 0 }[damage]));
   const { lines } = await search({ grep: "00 x" });
   expect(lines.map(({ text }) => parseInt(text) || text))
     .toEqual([100, 200, 300, 400, expect.stringContaining(path), 900, 1000, 1100, 1200]);

@@ -36,7 +36,7 @@ export function* blocksBackwards(bytes: Buffer): Generator<Block, void, void> {
 }
 
 /** Yields the times of the lines that have one. */
-export function timesIn(bytes: Buffer): IteratorObject<number> {
+export function timesIn(bytes: Buffer): IteratorObject<number, undefined> {
   return bytes.toString("latin1").matchAll(STAMPS).map(([, stamp]) => Date.parse(stamp!)).filter(Number.isFinite);
 }
 
