@@ -152,15 +152,17 @@ export class LogPanel {
     if (!this.#isLive) return void this.#search(reading);
     if (document.hidden) return;
     const request = { url: `_cell/logs?${this.#query()}`, token: this.token, silentMs: SILENT_MS };
+    let wasDown = false;
     this.#stopStream = followLines<LogBatch>(request, {
-      onLine: ({ rows, skipped, unfollowed }, isFirst) => {
+      onLine: ({ rows, skipped, unfollowed }) => {
         // Lines were missed while the connection was down.
-        if (isFirst && reading.problem !== undefined) return this.#restart();
+        if (wasDown) return this.#restart();
         Object.assign(reading, { skipped: reading.skipped + skipped, unfollowed });
         this.#keepNewest(reading, withRows(reading.lines, rows, "stream"));
         this.host.draw();
       },
       onOutage: ({ message }) => {
+        wasDown = true;
         reading.problem = message;
         this.host.draw();
       },
