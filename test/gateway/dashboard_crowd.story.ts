@@ -10,11 +10,11 @@ setDefaultTimeout(180_000);
 /** They have 42 arrows, and the busy ones are the last by name. */
 const NAMES = ["auth", "billing", "cart", "mail", "orders", "stock", "zoo"];
 const source = (name: string): string =>
-  `import { connect } from "cell";
+  `import { type Client, connect } from "cell";
 export function ping(): void {}
 for (const other of ${JSON.stringify(NAMES.filter((other) => other !== name))}) {
-  let client: { ping(): Promise<unknown> } | undefined;
-  const ping = async () => await (client ??= await connect<{ ping(): void }>(other)).ping();
+  let client: Client | undefined;
+  const ping = async () => await (client ??= await connect(other)).call("ping");
   setInterval(() => void ping().catch(() => {}), other === "zoo" ? 200 : 3000);
 }`;
 

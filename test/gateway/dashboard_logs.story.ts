@@ -46,7 +46,7 @@ const textsOf = (tab: Tab): Promise<string[]> => tab.texts("#log-lines .text");
 
 testInBrowser("the filter finds a line that thousands of others have followed", async () => {
   using tab = await Tab.open(gateway.url);
-  await enter(tab, { "#log-match": "PI order 17 -0 -2 -3 -4 -5 -6 -8 -9 -77 -117 -171" });
+  await enter(tab, { "#log-match": "PI order 17 -0 -2 -3 -4 -5 -6 -8 -9 -77 -117 -171 -717" });
   await tab.shows("#log-lines .line:only-child .text", /^order 17$/);
   await enter(tab, { "#log-match": "order 17 -pi" });
   await tab.shows("#log-lines .empty", /^No line matches/);

@@ -272,3 +272,20 @@ test("a replica that runs near callers is marked on its node, with its reason", 
   expect(places.map(({ node, near }) => [node, near])).toEqual([["pi", undefined], ["vps", near]]);
   expect(notes).toEqual([near]);
 });
+
+test("only a viewer of all services learns which of them fill a disk", () => {
+  const findings = [{ code: "disk-full", text: "the disk is full. It holds 1 GiB in data/secret" }];
+  const scene = new Scene().run(2, { pi: (second) => ({ ...WELL(second), findings }), vps: WELL });
+  const textsFor = (maySee: (service: string) => boolean) => scene.overview(maySee).findings.map(({ text }) => text);
+  expect(textsFor(() => true)).toEqual([findings[0]!.text]);
+  expect(textsFor((service) => service === "hello")).toEqual([
+    expect.stringMatching(/^A disk of the home has no room/),
+  ]);
+});
+
+test("the outage of a node stands before the problems of other nodes", () => {
+  const findings = [{ code: "writes-failing", service: "hello", text: "" }, { code: "disk-full", text: "" }];
+  const scene = new Scene().run(2, { pi: (second) => ({ ...WELL(second), findings }), vps: WELL });
+  scene.vpsState = "failed";
+  expect(scene.overview().findings.map(({ code }) => code)).toEqual(["node-failed", "disk-full", "writes-failing"]);
+});

@@ -18,7 +18,10 @@ export function logFilterOf({ service, match = "" }: Query, grant: Grant): LogFi
     throw new CellError("PERMISSION_DENIED", `this token is not for the service ${service}`);
   }
   if (match.length > MATCH_LENGTH_MAX) {
-    throw new CellError("INVALID_ARGUMENT", `match: expected at most ${MATCH_LENGTH_MAX} characters, found ${match.length}`);
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `match: expected at most ${MATCH_LENGTH_MAX} characters, found ${match.length}`,
+    );
   }
   return { service, match, maySee: (name) => grant.maySee(name) };
 }

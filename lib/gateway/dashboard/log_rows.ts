@@ -14,5 +14,11 @@ export function wordsOf(match: string): string[] {
 export function logRowOf(node: string, { instance, time, stream, text: raw }: RemoteLogLine): LogRow {
   const plain = Bun.stripANSI(raw);
   const cut = plain.length > TEXT_LENGTH_MAX ? `${plain.slice(0, TEXT_LENGTH_MAX).toWellFormed()}…` : plain;
-  return { time: time.getTime(), node, instance, stream, text: cut.replaceAll("\t", "  ").replace(CONTROL, escapeControl) };
+  return {
+    time: time.getTime(),
+    node,
+    instance,
+    stream,
+    text: cut.replaceAll("\t", "  ").replace(CONTROL, escapeControl),
+  };
 }

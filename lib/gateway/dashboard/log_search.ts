@@ -45,12 +45,14 @@ interface Found {
 export async function searchAllLogs(source: SearchedNodes, asked: PageSearch, signal: AbortSignal): Promise<LogAnswer> {
   const missing: string[] = [];
   const members = source.nodes().map(({ member }) => member).filter(({ state }) => state !== "left");
-  const found = await Promise.all(members.map((member) =>
-    searchNode(source, member, asked, signal).catch((error: unknown) => {
-      missing.push(`The lines of ${member.name} are missing: ${toCellError(error).message}.`);
-      return [];
-    })
-  ));
+  const found = await Promise.all(
+    members.map((member) =>
+      searchNode(source, member, asked, signal).catch((error: unknown) => {
+        missing.push(`The lines of ${member.name} are missing: ${toCellError(error).message}.`);
+        return [];
+      })
+    ),
+  );
   return { ...joined(found.flat()), missing: missing.sort() };
 }
 
@@ -83,9 +85,17 @@ async function searchNode(
   const visible = (await unlessSilent(agent.logNames())).filter((name) => isServiceName(name) && maySee(name));
   const logs = visible.filter((name) => service === undefined ? name !== NUCLEUS : name === service);
 
-  const search = async (own: Partial<LogSearch>, lastMs: number, keeps = (_: RequestLogLine) => true): Promise<Found> => {
+  const search = async (
+    own: Partial<LogSearch>,
+    lastMs: number,
+    keeps = (_: RequestLogLine) => true,
+  ): Promise<Found> => {
     const until = lastMs !== Infinity && { until: new Date(lastMs) };
-    const { lines, hasMore, beginnings } = await read(agent, { logs, words, limit: PAGE_ROWS, ...until, ...own }, signal);
+    const { lines, hasMore, beginnings } = await read(
+      agent,
+      { logs, words, limit: PAGE_ROWS, ...until, ...own },
+      signal,
+    );
     return {
       rows: lines.filter(keeps).map((line) => logRowOf(member.name, line)),
       completeFromMs: hasMore ? lines[0]?.time.getTime() ?? -Infinity : -Infinity,

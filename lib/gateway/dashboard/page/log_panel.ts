@@ -42,7 +42,11 @@ export class LogPanel {
   #reading = newReading();
   #stopStream = (): void => {};
 
-  constructor(private readonly host: PanelHost, private readonly token: string | undefined, service: string | undefined) {
+  constructor(
+    private readonly host: PanelHost,
+    private readonly token: string | undefined,
+    service: string | undefined,
+  ) {
     this.#service = service;
   }
 
@@ -119,15 +123,24 @@ export class LogPanel {
         ),
         searchInput("log-match", "Filter", "Filter: words, -word, stderr", { "aria-keyshortcuts": "/" }),
         trace === undefined
-          ? h("button", { id: "log-pause", "aria-pressed": String(this.#isPaused) }, this.#isPaused ? "Resume" : "Pause")
+          ? h(
+            "button",
+            { id: "log-pause", "aria-pressed": String(this.#isPaused) },
+            this.#isPaused ? "Resume" : "Pause",
+          )
           : h("button", { id: "log-all" }, "All lines"),
       ),
-      trace && h("p", { key: "trace", id: "log-trace" }, "The lines of ", stepName(trace), " at ", timeView(trace.startMs)),
+      trace &&
+      h("p", { key: "trace", id: "log-trace" }, "The lines of ", stepName(trace), " at ", timeView(trace.startMs)),
       h(
         "div",
         { key: "lines", id: "log-lines", tabindex: 0, role: "log", "aria-live": "off", "aria-label": "Log lines" },
         older !== null &&
-          h("button", { id: "log-older", "aria-disabled": String(isSearching) }, isSearching ? "Searching…" : "Load older lines"),
+          h(
+            "button",
+            { id: "log-older", "aria-disabled": String(isSearching) },
+            isSearching ? "Searching…" : "Load older lines",
+          ),
         lines.length === 0 ? h("p", { class: "empty" }, this.#absence()) : lines.map(({ shape }) => shape),
       ),
       notes.map((note) => note && h("p", { class: "note" }, note)),
@@ -181,7 +194,9 @@ export class LogPanel {
     if (until !== undefined) query.set("until", String(until));
     reading.isSearching = true;
     try {
-      const answer = await answerOf(await this.host.request(`_cell/log-search?${query}`, { signal: reading.ending.signal }));
+      const answer = await answerOf(
+        await this.host.request(`_cell/log-search?${query}`, { signal: reading.ending.signal }),
+      );
       const lines = withRows(reading.lines, answer.rows, "search");
       if (until === undefined) {
         // The stream may have pushed lines out during the search.
@@ -198,7 +213,9 @@ export class LogPanel {
 
   /** Keeps lines without a gap: a quiet service's last lines may be older than a busy one's that are not loaded. */
   #keepNewest(reading: Reading, lines: readonly Line[]): void {
-    if (lines.length > LIVE_LINES_MAX) reading.older = Math.max(lines.at(-LIVE_LINES_MAX)!.time - 1, reading.older ?? 0);
+    if (lines.length > LIVE_LINES_MAX) {
+      reading.older = Math.max(lines.at(-LIVE_LINES_MAX)!.time - 1, reading.older ?? 0);
+    }
     reading.lines = lines.filter(({ time }) => time > (reading.older ?? -Infinity));
   }
 }

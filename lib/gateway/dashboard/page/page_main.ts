@@ -85,7 +85,9 @@ function draw(): void {
   if (followsEnd) find("#log-lines")?.scrollTo({ top: 1e9 });
   // Browsers do not hold the place of a list that is scrolled to its top when older lines are put there.
   else if (first?.isConnected && first.offsetTop > firstTop) before.scrollTop = scrolled + first.offsetTop - firstTop;
-  for (const [id, value] of [["#log-service", panels.logs.service ?? ""], ["#call-service", panels.call.service]] as const) {
+  for (
+    const [id, value] of [["#log-service", panels.logs.service ?? ""], ["#call-service", panels.call.service]] as const
+  ) {
     const choice = find<HTMLSelectElement>(id);
     if (choice !== null && choice.value !== value) choice.value = value;
   }
