@@ -2,7 +2,7 @@
 import { readdir, realpath, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { answerWithin, counted, formatSize, MS, sum, toCellError } from "../../base/mod.ts";
-import { home, hungDiskAt, isServiceName } from "../../host/home/mod.ts";
+import { dataFolderNames, home, hungDiskAt, isServiceName } from "../../host/home/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { measureFolder, unlessChanged } from "./measure_folder.ts";
 
@@ -34,6 +34,8 @@ export class DiskUse {
   /** By the finding's path. A text says why the measurement has failed. */
   #uses = new Map<string, Use | string>();
   #dueAtMs = 0;
+  /** The data folders at the last check. */
+  #services = "";
 
   /** `isRemoved` tells whether `cell rm --delete-data` would delete a service's data. */
   constructor(private readonly isRemoved: (service: string) => Promise<boolean>) {}
@@ -41,9 +43,13 @@ export class DiskUse {
   /** Returns the findings, with a further sentence in those about a full or filling disk. */
   async explain(findings: readonly KnownFinding[]): Promise<KnownFinding[]> {
     const paths = findings.filter(isShortage).map(({ subject }) => subject!);
+    const services = paths.length === 0 ? "" : dataFolderNames().join();
+    // A measurement may serve for minutes, and must not go on naming data that a user has just deleted.
+    if (paths.length === 0 || services !== this.#services) this.#uses.clear();
+    this.#services = services;
     const isNew = this.#dueAtMs !== Infinity && paths.some((path) => !this.#uses.has(path));
-    if (paths.length === 0) this.#uses.clear();
-    else if (isNew || performance.now() >= this.#dueAtMs) await answerWithin(this.#measure(paths), MEASURE_MS_MAX);
+    const isDue = paths.length > 0 && performance.now() >= this.#dueAtMs;
+    if (isNew || isDue) await answerWithin(this.#measure(paths), MEASURE_MS_MAX);
     return await Promise.all(
       findings.map(async (finding) =>
         isShortage(finding)
