@@ -107,7 +107,8 @@ export class LogPanel {
     const notes = [
       problem,
       ...answer?.missing ?? [],
-      older === null && answer?.keptSince && ["Lines before ", timeView(answer.keptSince), " are no longer all kept."],
+      older === null && typeof answer?.keptSince === "number" &&
+      ["Lines before ", timeView(answer.keptSince), " are no longer all kept."],
       skipped > 0 && `${countText(skipped, "line")} came too fast to be shown. A filter finds them.`,
       unfollowed > 0 && `${countText(unfollowed, "log")} not followed. Select a service to see its new lines.`,
     ];
