@@ -484,14 +484,21 @@ test("logs of another node are its agent's; a name that runs only elsewhere is a
     yield { instance: "hello@1", time: new Date(0), stream: "stdout", text: "greeting" };
     if (follow) await new Promise<never>(() => {});
   };
+  vps.answers.logNames = () => ["hello", "other"];
+  vps.answers.searchLogs = async function* () {
+    const lines = [{ instance: "hello@1", time: new Date(0), stream: "stdout", text: "greeting" }];
+    yield { lines, end: { hasMore: false, beginnings: [{ log: "hello", time: new Date(0), isCut: false }] } };
+  };
   const shown = await cluster.cell(["logs", "vps/hello", "-n", "5", "--instance", "1", "--since", "1h"]);
   expect(shown).toEqual({ exit: 0, stdout: "1970-01-01T00:00:00.000Z hello@1 greeting\n", stderr: "" });
-  expect(cluster.askedOf("logsWithRequests", "vps")).toMatchObject([
-    { args: [{ service: "hello", last: 5, instance: 1, since: expect.any(Date), follow: false }] },
+  expect(cluster.askedOf("searchLogs", "vps")).toMatchObject([
+    { args: [{ logs: ["hello"], limit: 5, instance: 1, since: expect.any(Date) }] },
   ]);
+  expect(await cluster.cell(["logs", "vps/hello"])).toEqual(shown);
   const options = ["-n", "5", "--instance", "1", "--since", "1h"];
   expect(await cluster.cell(["logs", "hello", "--on", "vps", ...options])).toEqual(shown);
-  expect(await cluster.cell(["logs", "vps/hello", "--until", "yesterday"])).toEqual(shown);
+  expect(await cluster.cell(["logs", "vps/hello", "--until", "yesterday"]))
+    .toEqual({ ...shown, stderr: expect.stringContaining("the kept log begins at 19") });
   expect(await cluster.cell(["logs", "pi/hello", "--on", "vps"])).toMatchObject({ exit: 2 });
   const following = cluster.start(["logs", "vps/hello", "-f", "--json"]);
   await following.until(() => following.stdout.includes("greeting"), "the line");

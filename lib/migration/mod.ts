@@ -51,6 +51,7 @@
  *   `restore.json`, `backup-progress.json`. The snapshot of a node's events, in the place and in `events/restored/`, is
  *   an `events.db` with that file's number.
  * - The databases of keys: the version of their names is their suffix (`keyed/files`).
+ * - The archive of logs: the version is in each file's name (`host/logs/archive_files.ts`).
  * - The node: history, metric totals, the DHT's files, the image store, link records, bundles, lendings, dropped hosts.
  * - Projects and the registry: schemas, the macro lock, records, sources and vouches.
  */

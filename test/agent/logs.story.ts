@@ -97,10 +97,16 @@ test("a line of 10 MB is cut and says so, and what is kept stays within its boun
   for (let round = 0; round < 3; round++) await machine.ok(["call", "talker", "chatter", "6000", "1000"]);
   await machine.ok(["call", "talker", "say", "the very end"]);
   await until(async () => (await logs("talker", "-n", "3")).includes("the very end"), "the last line");
+  expect((await logs("talker", "--grep", "00005999y")).match(/ 00005999y/g)).toHaveLength(3);
   const folder = join(machine.home, "logs");
-  const files = readdirSync(folder).filter((name) => name.startsWith("talker@1"));
+  const { instance } = (await machine.untilUp("talker", 1))[0]!;
+  const files = readdirSync(folder).filter((name) => name.startsWith(instance));
   expect(files.length).toBeLessThanOrEqual(2);
-  expect(files.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)).toBeLessThan(LOG_BYTES_MAX);
+  // A burst makes the files larger until the agent has archived it. The next rotation brings them back to their bound.
+  await until(async () => {
+    await machine.ok(["call", "talker", "chatter", "1000", "1000"]);
+    return files.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0) < LOG_BYTES_MAX;
+  }, "the files to shrink");
   for (const name of files) expect(statSync(join(folder, name)).mode & 0o777).toBe(0o600);
 });
 

@@ -1,4 +1,5 @@
 import {
+  existsSync,
   fstatSync,
   mkdirSync,
   openSync,
@@ -77,7 +78,8 @@ export class LogArchiver {
   }
 
   async #sweep(): Promise<void> {
-    for (let hasMore = true; hasMore && !this.#ending.signal.aborted && !hungDiskAt(this.#folder);) {
+    for (let hasMore = true; hasMore && !this.#ending.signal.aborted;) {
+      if (hungDiskAt(this.#folder) || !existsSync(this.#folder)) return;
       hasMore = false;
       for (const log of await this.#attempt("listing the logs", () => this.#waitingLogs()) ?? []) {
         if (await this.#attempt(`archiving the log of ${log}`, () => this.#archive(log))) hasMore = true;
@@ -106,7 +108,7 @@ export class LogArchiver {
   /** Returns the logs whose old file is not archived, and empties the archived files that are due. */
   #waitingLogs(): string[] {
     const waiting: string[] = [];
-    for (const name of tolerating(["ENOENT"], () => readdirSync(this.#folder)) ?? []) {
+    for (const name of readdirSync(this.#folder)) {
       if (!name.endsWith(OLD_SUFFIX)) continue;
       const path = join(this.#folder, name);
       const old = statSync(path, { throwIfNoEntry: false });

@@ -55,11 +55,15 @@ for (const level of ["bubblewrap", "landlock"] as const) {
     });
 
     test("its log keeps the bound and the last lines", async () => {
-      await machine.ok(["call", "own", "flood", "10000"]);
+      // Each flood is one rotation, and the next rotation waits until the agent has archived that.
+      for (let round = 0; round < 2; round++) {
+        await machine.ok(["call", "own", "flood", "5000"]);
+        await until(() => statSync(inHome("logs/own@1.log.1")).mtimeMs === 0, "the archive");
+      }
       for (const name of ["own@1.log", "own@1.log.1"]) {
         expect(statSync(inHome(`logs/${name}`)).size).toBeWithin(1, LOG_BYTES_MAX + 1);
       }
-      expect(log()).toContain(" o 10000 x");
+      expect(log()).toContain(" o 5000 x");
     });
 
     test("a later agent adopts it, and drains it with a call in flight", async () => {
@@ -73,7 +77,10 @@ for (const level of ["bubblewrap", "landlock"] as const) {
       await machine.ok(["up"]);
       expect(await workerPid()).toBe(pid);
       const restarting = machine.ok(["restart", "own"]);
-      await until(() => readdirSync(inHome("logs")).some(isDraining), "the worker to drain");
+      await until(
+        () => readdirSync(inHome("logs")).filter((name) => name.endsWith(".log")).some(isDraining),
+        "the worker to drain",
+      );
       writeFileSync(inHome("data/own/go"), "");
       expect(await waiting).toBe("done");
       await restarting;

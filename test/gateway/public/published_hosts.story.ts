@@ -30,6 +30,10 @@ export default { fetch({ url, headers }: Request) {
   if (url.includes("/bug")) throw new Error("no " + decodeURIComponent(url));
   return Response.json(headers);
 } };`;
+const TILL = `export default { async fetch({ url }: Request) {
+  if (url.endsWith("/slow")) await Bun.sleep(1100);
+  return new Response("paid");
+} };`;
 const POST = { ":method": "POST" };
 
 const isSkipped = lacksTools("openssl");
@@ -141,6 +145,22 @@ test("another node reads and follows the access log", async () => {
   );
   expect(await accessLog("shop", "--since", "1ms")).toEqual([]);
   await expect(accessLog("shpo")).rejects.toThrow("there is no service shpo");
+});
+
+test("--slower finds an application's slow requests at the public node", async () => {
+  board.write("kiosk/cell.toml", '[app]\nname = "kiosk"\n');
+  board.write("kiosk/till/cell.toml", `[cell.http]\nhosts = ["${HOST}"]\npath = "/till"`);
+  board.write("kiosk/till/index.ts", TILL);
+  await board.ok(["deploy", "kiosk"]);
+  await until(async () => String((await gateway.get("/till")).body) === "paid", "the site");
+  await gateway.get("/till/slow");
+  const slower = async (duration: string): Promise<Record<string, unknown>[]> =>
+    (await board.ok(["logs", "./kiosk", "--slower", duration, "--json"])).stdout.split("\n").filter(Boolean)
+      .map((line) => JSON.parse(line));
+  await until(async () => (await slower("1s")).some(({ path }) => path === "/till/slow"), "the slow request");
+  const all = await accessLog("./kiosk");
+  expect(await slower("1s")).toEqual(all.filter(({ durationMs }) => Number(durationMs) >= 1000));
+  expect(await slower("1h")).toEqual([]);
 });
 
 test("a request's id leads from the visitor to the cause, on all nodes", async () => {
