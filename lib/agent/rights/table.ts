@@ -109,6 +109,13 @@ const TABLE: Table = {
     },
   },
   logs: LOGS, logsWithRequests: LOGS, requestLines: { ...LOG_LINES, on: logged },
+  logNames: { ...VIEW, ...ANY, shows: (names, rights) => names.filter((name) => rights.owns(serviceOfLog(name))) },
+  // Filtering the answer would not do: its limit and its duration tell whether another's log has a text.
+  searchLogs: {
+    ...VIEW, ...ANY,
+    on: ({ logs }) => logs.map(serviceOfLog),
+    when: (rights, { logs }) => logs.every((name) => rights.owns(serviceOfLog(name))),
+  },
 
   // One service.
   kept: { ...VIEW_ONE, ...ANY }, whereabouts: { ...VIEW_ONE, ...ANY }, keptFailure: { ...VIEW_ONE, ...ANY },
@@ -190,6 +197,8 @@ const TABLE: Table = {
   pullDataAs: { ...DEPLOY_ONE, notes: () => "its data was downloaded" },
   holdData: DEPLOY_ONE, listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
   pullKey: { ...DEPLOY_ONE, notes: () => "the data of one of its keys was downloaded" },
+  // Another application may have taken the name since the removal, and left its own files.
+  removedData: { ...ADMIN, on: first }, deleteRemovedData: { ...ADMIN, on: first },
   acceptUnrestored: { ...DEPLOY_ONE, notes: () => "it goes on without its restored data" },
 
   // Workflows and events. The names of events belong to no application.

@@ -256,8 +256,9 @@ test("a stopped service is a finding when requests miss it, and so is one that r
   expect(scene.findings()).toEqual([]);
   scene.missed.add("hello");
   expect(scene.findings()).toEqual([
-    "bad: hello is stopped, and requests need it [pi] cell restart hello starts it again",
+    "bad: hello is stopped, and requests need it [pi]",
   ]);
+  expect(scene.overview().findings[0]!.advice).toBe("Run `cell restart hello`.");
   expect(scene.run(10, { pi: busy({ FAILED_PRECONDITION: { 15: 5 } }), vps: () => fakeReport([]) }).findings())
     .toEqual(["warn: hello refuses nearly all calls [pi] greet answers FAILED_PRECONDITION"]);
 });
@@ -270,4 +271,21 @@ test("a replica that runs near callers is marked on its node, with its reason", 
   const { places, notes } = scene.overview().services[0]!;
   expect(places.map(({ node, near }) => [node, near])).toEqual([["pi", undefined], ["vps", near]]);
   expect(notes).toEqual([near]);
+});
+
+test("only a viewer of all services learns which of them fill a disk", () => {
+  const findings = [{ code: "disk-full", text: "the disk is full. It holds 1 GiB in data/secret" }];
+  const scene = new Scene().run(2, { pi: (second) => ({ ...WELL(second), findings }), vps: WELL });
+  const textsFor = (maySee: (service: string) => boolean) => scene.overview(maySee).findings.map(({ text }) => text);
+  expect(textsFor(() => true)).toEqual([findings[0]!.text]);
+  expect(textsFor((service) => service === "hello")).toEqual([
+    expect.stringMatching(/^A disk of the home has no room/),
+  ]);
+});
+
+test("the outage of a node stands before the problems of other nodes", () => {
+  const findings = [{ code: "writes-failing", service: "hello", text: "" }, { code: "disk-full", text: "" }];
+  const scene = new Scene().run(2, { pi: (second) => ({ ...WELL(second), findings }), vps: WELL });
+  scene.vpsState = "failed";
+  expect(scene.overview().findings.map(({ code }) => code)).toEqual(["node-failed", "disk-full", "writes-failing"]);
 });

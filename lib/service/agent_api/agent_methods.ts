@@ -21,11 +21,13 @@ import type { ReadingsApi } from "./process_counters_api.ts";
 import type { BundleApi } from "./bundle_api.ts";
 import type { ClusterBackupApi } from "./cluster_backup_api.ts";
 import type { LendApi } from "./lend_api.ts";
+import type { LogsApi } from "./logs_api.ts";
 import type { VerificationApi } from "./verification_api.ts";
 import type { NotifyApi } from "./notify_api.ts";
 import type { OpenCallApi } from "./open_call_api.ts";
 import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
+import type { RemovedDataApi } from "./removed_data_api.ts";
 import type { RunReportApi, RunsApi } from "./runs_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
@@ -45,6 +47,7 @@ export type AgentMethods =
   & DataGateApi
   & ScalingApi
   & ClusterApi
+  & LogsApi
   & FleetApi
   & SpeciesApi
   & AppsApi
@@ -54,6 +57,7 @@ export type AgentMethods =
   & DataApi
   & DataTransferApi
   & KeysApi
+  & RemovedDataApi
   & UpgradeApi
   & ExecApi
   & ImagesApi
