@@ -1,5 +1,5 @@
 /**
- * The files of the archive. `logs/archive/web@1/` has the rotated lines of one log as zstd files, which `zstdcat *` prints
+ * The files of the archive. `logs/archive/web@1/` has the rotated lines of one log as zstd files, which `zstdcat *.zst` prints
  * in their order. A file's name is all the index there is: `NUMBER-FIRST-LAST-END-FINGERPRINT.v1.zst`.
  *
  * A piece that is removed stays as an empty file that ends in `.removed`, so that a reader knows that lines are gone.
