@@ -1,11 +1,12 @@
-import { afterEach, beforeEach, expect, jest, test } from "bun:test";
+import { afterEach, beforeEach, expect, jest, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DAY, SECOND } from "../../base/mod.ts";
 import { formatAccess, parseAccess } from "./access_line.ts";
 import { AccessLogs } from "./access_logs.ts";
-import { WAITING_BYTES_MAX } from "./rotation.ts";
+import { LOG_BYTES_MAX } from "./rotation.ts";
 import { accessLoggedServices, loggedServices, logPaths, removeLogs } from "./log_paths.ts";
 import { readLogs } from "./read_logs.ts";
 
@@ -55,14 +56,16 @@ test("a client's text stays in its field, and is cut", () => {
 });
 
 test("a busy service stays within its own bound, and a stop writes the last lines", async () => {
+  // On a disk with room, the log would wait for the agent and grow further.
+  using _disk = spyOn(fs, "statfsSync").mockReturnValue({ bsize: 1, bavail: LOG_BYTES_MAX } as never);
   const logs = new AccessLogs(() => true, stopping.signal);
   logs.add("quiet", ENTRY);
-  for (let count = 0; count < 130_000; count++) logs.add("busy", { ...ENTRY, path: "/".repeat(500) });
+  for (let count = 0; count < 20_000; count++) logs.add("busy", { ...ENTRY, path: "/".repeat(500) });
   expect(await readLogs("quiet.access")).toEqual([]);
   stopping.abort();
   expect((await readLogs("quiet.access")).map(({ text }) => parseAccess(text))).toEqual([ENTRY]);
   for (const path of Object.values(logPaths("busy.access"))) {
-    expect(statSync(path).size).toBeLessThanOrEqual(WAITING_BYTES_MAX);
+    expect(statSync(path).size).toBeLessThanOrEqual(LOG_BYTES_MAX);
   }
   expect(loggedServices()).toEqual([]);
 });

@@ -10,10 +10,7 @@ import {
   statSync,
   truncateSync,
 } from "node:fs";
-import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { promisify } from "node:util";
-import { constants, zstdCompress } from "node:zlib";
 import { MINUTE, periodicYield, repeatAligned, SECOND, sum, toCellError, tolerating } from "../../base/mod.ts";
 import { hungDiskAt, logsDirectory, NUCLEUS } from "../home/mod.ts";
 import { ownedFile } from "../sys/mod.ts";
@@ -164,6 +161,10 @@ export class LogArchiver {
   }
 
   async #store(path: string, lines: Buffer): Promise<void> {
+    // Every worker loads this module, and would pay for static imports with its memory.
+    const { writeFile } = await import("node:fs/promises");
+    const { promisify } = await import("node:util");
+    const { constants, zstdCompress } = await import("node:zlib");
     const params = { [constants.ZSTD_c_checksumFlag]: 1 };
     const compressed = await promisify(zstdCompress)(lines, { params, pledgedSrcSize: lines.length });
     const temporary = join(dirname(path), ".new");
