@@ -1,7 +1,8 @@
 import { join, relative } from "node:path";
 import { CellError, nameList, SECOND, shellText, UsageError } from "../../lib/base/mod.ts";
 import { nodeVariableWarnings } from "../../lib/deploy/consequences/mod.ts";
-import { type Addition, DATABASES, type FileChange, planAddition, writeChanges } from "../../lib/import/add/mod.ts";
+import { DATABASES } from "../../lib/package/databases/mod.ts";
+import { type Addition, type FileChange, planAddition, writeChanges } from "../../lib/import/add/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

@@ -75,6 +75,7 @@
  *     environment/        reads the variables
  *     data_policy/        what the keys of `[cell.data]` mean for writes and failovers; pure
  *     config/             reads `cell.toml`
+ *     databases/          the table of database servers
  *     store/              writes, opens, sends and prunes the packages of the home
  *     working_directory/  links the files of the running releases into the data folder
  *     bundler/            makes a bundle

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { POSTGRES_OPTIONS } from "../../../lib/import/add/mod.ts";
+import { POSTGRES_OPTIONS } from "../../../lib/package/databases/mod.ts";
 import { postgresService } from "../../../test/data/databases/postgres_service.ts";
 import type { CaseContext } from "../../harness/mod.ts";
 import type { DataCluster } from "./data_cluster.ts";

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
 import { KIB } from "../../../lib/base/mod.ts";
-import { POSTGRES_OPTIONS } from "../../../lib/import/add/mod.ts";
+import { POSTGRES_OPTIONS } from "../../../lib/package/databases/mod.ts";
 import { postgresFolder } from "../../../test/data/databases/tools.ts";
 import { Wan, whyNoWan } from "../../../test/harness/mod.ts";
 import {

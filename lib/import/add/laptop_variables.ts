@@ -1,5 +1,5 @@
 import { addressesOf, isOnLaptop, partsOf, type ProgramFacts } from "../evidence/mod.ts";
-import type { Database } from "./databases.ts";
+import type { Database } from "../../package/databases/mod.ts";
 import { partValues } from "./part_variables.ts";
 import type { Variables } from "./url_variables.ts";
 

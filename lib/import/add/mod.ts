@@ -1,7 +1,7 @@
 /**
  * `cell add`: writes a database into an application, and connects services to it.
  *
- * **A database is a row** of `databases.ts`. **A way to name it to a program is a row** of `url_variables.ts`.
+ * **A database is a row** of `lib/package/databases`. **A way to name it to a program is a row** of `url_variables.ts`.
  * `plan_addition.ts` turns both into the new texts of the `cell.toml` files, and `write_changes.ts` alone changes the disk.
  *
  * **An edit is checked by the parser** (`edit_toml.ts`). It tries the places where a value may belong, and takes the first
@@ -13,7 +13,6 @@
  * **Turned down:** a key such as `database = "postgres"`. A new version of Cell could then change a running database, and
  * the user would have no place to tune it.
  */
-export { DATABASES, POSTGRES_OPTIONS } from "./databases.ts";
 export type { FileChange } from "./file_change.ts";
 export { type Addition, planAddition } from "./plan_addition.ts";
 export { writeChanges } from "./write_changes.ts";

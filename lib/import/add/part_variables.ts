@@ -1,6 +1,6 @@
 /** Finds the variables from which a program's code reads the parts of a connection, such as DB_HOST and DB_USER. */
 import { addressPrefix } from "../../base/mod.ts";
-import type { Database } from "./databases.ts";
+import type { Database } from "../../package/databases/mod.ts";
 import type { ProgramSigns } from "./program_signs.ts";
 
 /** The words by which a variable's name means a server of each protocol. */

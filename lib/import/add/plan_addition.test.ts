@@ -5,7 +5,8 @@ import { templateIn } from "../../base/mod.ts";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
 import { dataSettings, programSettings, sourceFolder } from "../../package/mod.ts";
 import { readApp } from "../../project/app/mod.ts";
-import { type Addition, DATABASES, planAddition, writeChanges } from "./mod.ts";
+import { DATABASES } from "../../package/databases/mod.ts";
+import { type Addition, planAddition, writeChanges } from "./mod.ts";
 
 const root = makeTemporaryFolder("cell-add-");
 afterAll(() => rmSync(root, { recursive: true }));

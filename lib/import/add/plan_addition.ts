@@ -4,7 +4,7 @@ import { CellError, nameList, orElse, templateIn } from "../../base/mod.ts";
 import { parseServiceConfig, programSettings, type ServiceConfig } from "../../package/mod.ts";
 import { dataSettings, portSettings, serverOf } from "../compose/mod.ts";
 import { ProjectFolder, SERVICES_FOLDER, setting, type Todo, tomlText } from "../proposal/mod.ts";
-import type { Database } from "./databases.ts";
+import type { Database } from "../../package/databases/mod.ts";
 import { type FileChange, newFile, withItem, withSetting } from "./file_change.ts";
 import { missingPortVariable, partsReadBy } from "./part_variables.ts";
 import { ProgramSigns } from "./program_signs.ts";
@@ -93,7 +93,10 @@ function serverFile(app: TargetApp, database: Database, service: string): FileCh
     ...setting("cell", "name", service),
     ...setting("cell", "image", image, "Read that page before you change the major version."),
     ...setting("cell", "volumes", [volume]),
-    ...database.settings(secret),
+    ...setting("cell", "command", database.command, "A write is answered only when it is in the copies."),
+    ...database.env.flatMap(({ name, value = { template: `\${${secret}}` }, comment }) =>
+      setting("cell.env", name, value, comment)
+    ),
     ...portSettings("cell.tcp", server.port),
     ...setting("cell.health", "command", database.check, "A server that hangs still has an open port."),
     ...setting("cell.health", "wait", false, "A long recovery after a crash does not fail the start."),

@@ -1,6 +1,6 @@
 import type { ServiceConfig } from "../../package/mod.ts";
 import type { Todo } from "../proposal/mod.ts";
-import type { Database } from "./databases.ts";
+import type { Database } from "../../package/databases/mod.ts";
 import { missingPortVariable, type Part, partsReadBy } from "./part_variables.ts";
 import type { ProgramSigns } from "./program_signs.ts";
 import { isOfFramework, type Variables } from "./url_variables.ts";

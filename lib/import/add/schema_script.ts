@@ -3,7 +3,7 @@ import { beforeReleaseOf } from "../../package/mod.ts";
 import { readSources } from "../languages/mod.ts";
 import { MIGRATES } from "../migrations/mod.ts";
 import { ProjectFolder, type Todo } from "../proposal/mod.ts";
-import type { Database } from "./databases.ts";
+import type { Database } from "../../package/databases/mod.ts";
 import { ProgramSigns } from "./program_signs.ts";
 import type { TargetApp } from "./target_app.ts";
 

@@ -1,5 +1,5 @@
 import { addressPrefix } from "../../base/mod.ts";
-import type { Database } from "./databases.ts";
+import type { Database } from "../../package/databases/mod.ts";
 import { partsReadBy, partVariables } from "./part_variables.ts";
 import type { ProgramSigns } from "./program_signs.ts";
 import { PYTHON_DRIVERS } from "../evidence/mod.ts";

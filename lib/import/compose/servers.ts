@@ -1,3 +1,4 @@
+import { MARIADB, POSTGRES, REDIS } from "../../package/databases/mod.ts";
 import { type Setting, setting, STAY_UP } from "../proposal/mod.ts";
 
 /** A well-known server that other services connect to. */
@@ -16,17 +17,13 @@ export interface Server {
 }
 
 /** The port of PostgreSQL and of the servers that extend it. */
-export const POSTGRES_PORT = 5432;
+export const POSTGRES_PORT: number = POSTGRES.port;
 
 const SERVERS: readonly Server[] = [
-  {
-    image: /(?:postgres(?:ql)?|postgis|pgvector|pgvecto-rs|pgautoupgrade|paradedb|timescaledb(?:-ha)?)$/,
-    port: POSTGRES_PORT,
-    openFiles: "tested",
-  },
-  { image: /(?:mariadb|mysql(?:-server)?)$/, port: 3306, openFiles: "tested" },
+  { image: POSTGRES.images, port: POSTGRES.port, openFiles: "tested" },
+  { image: MARIADB.images, port: MARIADB.port, openFiles: "tested" },
   { image: /percona(?:-server)?$/, port: 3306, openFiles: "untested" },
-  { image: /(?:redis|valkey|redis-stack(?:-server)?)$/, port: 6379, openFiles: "tested with fsync", volume: "/data" },
+  { image: REDIS.images, port: REDIS.port, openFiles: "tested with fsync", volume: REDIS.volume },
   { image: /(?:keydb|dragonfly|redismod)$/, port: 6379, openFiles: "untested", volume: "/data" },
   { image: /mongo(?:db(?:-community-server)?)?$/, port: 27017, openFiles: "tested with journal" },
   { image: /(?:mssql\/server|azure-sql-edge)$/, port: 1433, openFiles: "untested" },

@@ -1,6 +1,7 @@
 /** Writes the variables that lead a program to a server of its application. Each value is the text of a template. */
 import { addressPrefix } from "../../base/mod.ts";
-import { DATABASES, ProgramSigns, urlVariables } from "../add/mod.ts";
+import { DATABASES } from "../../package/databases/mod.ts";
+import { ProgramSigns, urlVariables } from "../add/mod.ts";
 import type { Peer, Placed } from "../compose/mod.ts";
 import type { Address, Engine, ProgramFacts, UrlParts } from "../evidence/mod.ts";
 

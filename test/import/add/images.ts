@@ -8,9 +8,30 @@ export const IMAGES_FOLDER: string = join(import.meta.dir, "../../../node_module
 
 /** Stand-ins for the official images of these names, with their folders and variables. */
 export const IMAGE_RECIPES: Record<string, Recipe> = {
-  "postgres-17": postgres(17, "/var/lib/postgresql/data", "/var/lib/postgresql/data"),
+  "postgres-15": postgres(15, "/var/lib/postgresql/data", "/var/lib/postgresql/data"),
   "postgres-18": postgres(18, "/var/lib/postgresql", "/var/lib/postgresql/18/docker"),
   "redis-7": RECIPES.redis,
+  "mariadb-10.11": {
+    packages: ["mariadb-server", "mariadb-client"],
+    setUp: `
+      rm -rf etc/mysql && mkdir -p etc/mysql run/mysqld var/lib/mysql
+      printf '[client-server]\\nsocket = /run/mysqld/mysqld.sock\\n[mariadbd]\\nskip-name-resolve\\n' >etc/mysql/my.cnf
+      printf 'datadir = /var/lib/mysql\\ninnodb-log-file-size = 4M\\nuser = root\\n' >>etc/mysql/my.cnf`,
+    entrypoint: `
+      if [ "$1" = mariadbd ] && [ ! -e /var/lib/mysql/mysql ]; then
+        mariadb-install-db --force --cross-bootstrap --skip-test-db --auth-root-authentication-method=normal >/dev/null
+        mariadbd --bootstrap <<SQL
+DELETE FROM mysql.global_priv WHERE User = 'root' AND Host <> 'localhost';
+FLUSH PRIVILEGES;
+ALTER USER root@localhost IDENTIFIED BY '$MARIADB_ROOT_PASSWORD';
+CREATE DATABASE $MARIADB_DATABASE;
+CREATE USER $MARIADB_USER IDENTIFIED BY '$MARIADB_PASSWORD';
+GRANT ALL ON $MARIADB_DATABASE.* TO $MARIADB_USER;
+SQL
+      fi
+      exec "$@"`,
+    config: ["cmd=mariadbd", "exposedports=3306/tcp", "volume=/var/lib/mysql"],
+  },
 };
 
 function postgres(major: number, volume: string, data: string): Recipe {

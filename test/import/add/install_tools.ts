@@ -1,5 +1,5 @@
 /**
- * Builds images of PostgreSQL 17 and 18 from conda-forge, and of Redis from Debian's packages.
+ * Builds images of PostgreSQL 15 and 18 from conda-forge, and of Redis and MariaDB from Debian's packages.
  *
  * @takes 60 seconds
  */

@@ -15,7 +15,7 @@ const SHOP = `export async function query(text: string): Promise<string> {
 }`;
 const STATE = "SELECT current_setting('server_version_num')::int / 10000, count(*), max(id) FROM orders";
 
-test.skipIf(lacksImages())("the rows go from PostgreSQL 17 to 18, and a rollback finds those of 17", async () => {
+test.skipIf(lacksImages())("the rows go from PostgreSQL 15 to 18, and a rollback finds those of 15", async () => {
   await using registry = await startRegistry();
   await using machine = await NodeMachine.up();
   machine.write("shop/index.ts", SHOP);
@@ -34,7 +34,7 @@ test.skipIf(lacksImages())("the rows go from PostgreSQL 17 to 18, and a rollback
   const [dump, load, back] = SECTION.match(/(?:^ +cell .*\n)+/gm)!;
   await machine.ok(["add", "postgres"], { cwd });
   const written = readFileSync(file, "utf8");
-  writeFileSync(file, written.replace("postgres:18", "postgres:17"));
+  writeFileSync(file, written.replace("postgres:18", "postgres:15"));
   await useStandIn(registry, file);
   await machine.ok(["deploy", "."], { cwd });
   await query("CREATE TABLE orders (id serial PRIMARY KEY, item text)");
@@ -48,5 +48,5 @@ test.skipIf(lacksImages())("the rows go from PostgreSQL 17 to 18, and a rollback
   expect(await query(STATE)).toBe("18,50001,50001");
 
   await follow(back!);
-  expect(await query(STATE)).toBe("17,50000,50000");
+  expect(await query(STATE)).toBe("15,50000,50000");
 }, 6 * MINUTE);

@@ -1,0 +1,40 @@
+import { type Database, SQL_VARIABLES } from "./database.ts";
+
+/** The row of MariaDB. */
+export const MARIADB: Database = {
+  name: "mariadb",
+  title: "MariaDB",
+  image: "mariadb:10.11",
+  images: /(?:mariadb|mysql(?:-server)?)$/,
+  port: 3306,
+  volume: "/var/lib/mysql",
+  secret: "MARIADB_APP_PASSWORD",
+  command: ["mariadbd", "--innodb-flush-log-at-trx-commit=1"],
+  env: [
+    { name: "MARIADB_DATABASE", value: "app" },
+    { name: "MARIADB_USER", value: "app" },
+    { name: "MARIADB_PASSWORD" },
+    { name: "MARIADB_ROOT_HOST", value: "localhost", comment: "Only cell exec can log in as root." },
+    { name: "MARIADB_ROOT_PASSWORD" },
+  ],
+  check: ["sh", "-c", 'MYSQL_PWD="$MARIADB_PASSWORD" exec mariadb -h 127.0.0.1 -u "$MARIADB_USER" -e "DO 1"'],
+  scheme: "mysql",
+  user: "app",
+  path: "app",
+  variables: [...SQL_VARIABLES, "MYSQL_URL", "MYSQL_DSN", "MARIADB_URL"],
+  passwordVariables: ["MARIADB_PASSWORD", "MYSQL_PASSWORD", "MARIADB_ROOT_PASSWORD", "MYSQL_ROOT_PASSWORD"],
+  prelude: String.raw`
+    user=$(setting root MARIADB_USER MYSQL_USER)
+    root_password=$(setting "" MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)
+    client=$(command -v mariadb || echo mysql)
+    text() { quoted "'" "$(printf %s "$1" | sed 's/\\/\\\\/g')"; }`,
+  shell: `MYSQL_PWD=$password exec "$client" -u "$user" -D "$(setting "" MARIADB_DATABASE MYSQL_DATABASE)"`,
+  // The bootstrap mode checks no password. An empty one of root means that the image has chosen it by chance.
+  resetPassword: String.raw`
+    [ -e /var/lib/mysql/mysql ] || exit 0
+    reset() {
+      printf "UPDATE mysql.global_priv SET Priv = JSON_SET(JSON_REMOVE(Priv, '$.auth_or'), '$.plugin', %s, %s) WHERE User = %s;\n" \
+        "'mysql_native_password'" "'$.authentication_string', PASSWORD($(text "$2"))" "$(text "$1")"
+    }
+    { reset "$user" "$password"; [ -z "$root_password" ] || reset root "$root_password"; } | mariadbd --bootstrap`,
+};
