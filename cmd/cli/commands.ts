@@ -197,6 +197,13 @@ const SERVICES: readonly Row[] = [
     load: () => import("../data/data.ts"),
   },
   {
+    usage: "db ACTION [SERVICE]",
+    summary: "open, upgrade or give a password to a database",
+    operands: ["action"],
+    remote: "client",
+    load: () => import("../db/db.ts"),
+  },
+  {
     usage: "domains [cert|renew]",
     summary: "show the public hosts and their certificates",
     operands: ["action"],

@@ -32,7 +32,7 @@ const DEPLOY_OWN = words(`unfitFor storePackageChanges packageFiles packageFileP
   beginAppStep finishAppDeploy cancelAppDeploy restoreAppMember setWaitingApp deleteStageData secrets setSecrets
   secretsLostWith retainSecrets retainedSecrets dropRetainedSecrets findSecrets provideSecrets exec execInside pushData
   holdData restoreData backupState pullDataAs listKeys restoreKey deleteKey pullKey acceptUnrestored retryRuns cancelRuns
-  runMisfits acceptRunMisfits runSchedule purgeEvents remove`);
+  runMisfits acceptRunMisfits runSchedule purgeEvents remove database databaseUsers`);
 /** These would turn to a registry, so only their refusal is tried. */
 const PULLING = words("resolveImage downloadImage pullImage buildImage");
 const METHODS = Object.keys(AGENT_SCHEMA.methods);
@@ -122,6 +122,8 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     ["ann", "deploy vivaldi --name other"],
     ["ann", "secret set posts TOKEN"],
     ["ann", "exec posts -- true"],
+    ["ann", "db shell posts"],
+    ["ann", "db rotate-password posts"],
     ["ann", "rm posts"],
     ["ann", "backup vps.backup"],
     ["ann", "access rm vic"],

@@ -41,6 +41,7 @@ import { ImagesService } from "./images/images_service.ts";
 import { KeptImages } from "./images/kept_images.ts";
 import { FailoverWait } from "./orders/failover_wait.ts";
 import { GeneratedSecretsService } from "./secrets/generated_secrets_service.ts";
+import { DatabasesService } from "./secrets/databases_service.ts";
 import { BackedUpSecrets } from "./secrets/backed_up_secrets.ts";
 import { provenVariables } from "./proven_release.ts";
 import { hideSecrets } from "../../host/logs/mod.ts";
@@ -225,6 +226,7 @@ export class FleetWiring {
       new AppsService(local, cluster, this),
       new SecretsService(local, this),
       new GeneratedSecretsService(local, this, new SecretsService(local, this)),
+      new DatabasesService(local, this),
       new ImagesService(this.options.images, this.images, fleet),
       new PreviewService(local, node, this),
     ];

@@ -183,6 +183,15 @@ const TABLE: Table = {
     on: (_app, _made, receivers) => receivers.map(named),
     when: (rights, app, _made, receivers) => rights.hasApp(app, receivers.map(named)) && readsNoFolder(receivers),
   },
+  database: DEPLOY_ONE,
+  databaseUsers: {
+    ...DEPLOY_ONE,
+    shows: ({ holders, callers, strays }, rights) => ({
+      holders: ownedNames(holders, rights),
+      callers: ownedNames(callers, rights),
+      strays: [...holders, ...callers].every((one) => rights.owns(one)) ? strays : ["a service of another application"],
+    }),
+  },
 
   // Commands and data. The id of a command is random, and only its caller learns it.
   exec: EXEC, execInside: EXEC, controlExec: DEPLOY,

@@ -153,6 +153,12 @@ export class Container {
     return new Container({ ...this.order, running }, { ...this.settings, isTask: true }, this.log);
   }
 
+  /** Returns a command that first runs the shell script at `path` in /dev/shm, if there is one. */
+  withSourced(path: string, command: readonly string[]): readonly string[] {
+    const script = lstatSync(join(this.#view().sharedMemory, posix.basename(path)), { throwIfNoEntry: false });
+    return script ? ["sh", "-c", '. "$0" && exec "$@"', path, ...command] : command;
+  }
+
   /** The TCP ports that the image and those of its sidecars expose. */
   get exposedPorts(): number[] {
     return [

@@ -13,6 +13,7 @@
  * **Turned down:** a key such as `database = "postgres"`. A new version of Cell could then change a running database, and
  * the user would have no place to tune it.
  */
+export { withValue } from "./edit_toml.ts";
 export type { FileChange } from "./file_change.ts";
 export { type Addition, planAddition } from "./plan_addition.ts";
 export { writeChanges } from "./write_changes.ts";

@@ -12,7 +12,7 @@ const PERMISSION_BITS = 0o777;
 const BYTE_ORDER_MARK = "\ufeff";
 
 /** Writes all files, or restores all. Each keeps its encoding and its mode. Throws FAILED_PRECONDITION. */
-export function writeChanges(root: string, changes: readonly FileChange[]): void {
+export function writeChanges(root: string, changes: readonly Omit<FileChange, "lines">[]): void {
   try {
     using undo = new DisposableStack();
     for (const { path, from, text } of changes) {
@@ -40,7 +40,7 @@ export function writeChanges(root: string, changes: readonly FileChange[]): void
     }
     undo.move();
   } catch (error) {
-    const message = `adding a database: ${toCellError(error).message}. Nothing was written`;
+    const message = `writing the settings of a database: ${toCellError(error).message}. Nothing was written`;
     throw new CellError("FAILED_PRECONDITION", message, { cause: error });
   }
 }

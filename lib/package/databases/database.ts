@@ -43,6 +43,22 @@ export interface Database {
    * has to be stopped.** Absent if the files have no password.
    */
   readonly resetPassword?: string;
+  readonly rotation: RotationScripts;
+}
+
+/** The steps of a change of password in a running server. Each may be repeated. They find the new password in `$next`. */
+export interface RotationScripts {
+  /** Makes the server accept `$next` beside `$password`. `$in_use` is set unless all its users are stopped. */
+  readonly acceptNext: string;
+  /** Makes the server accept only `$next`, which is its `$password` by now. */
+  readonly dropOld: string;
+  /**
+   * Set if a user has only one password. `acceptNext` then gives `$next` to a second user, and prints the name of the
+   * first. This script removes the second one.
+   */
+  readonly dropStandIn?: string;
+  /** Matches the names of the images in which these scripts do not work. */
+  readonly except?: RegExp;
 }
 
 /** The variables in which programs expect the URL of any SQL server. */
@@ -54,3 +70,8 @@ export const SQL_VARIABLES = [
   "DB_URI",
   "DB_DSN",
 ] as const;
+
+/** The secret of a database that has the new password, from the start of a change to its end. */
+export function nextSecretOf(secret: string): string {
+  return `_CELL_NEXT_${secret}`;
+}

@@ -1,5 +1,18 @@
 import { type Database, SQL_VARIABLES } from "./database.ts";
 
+/** Defines `identify`, which gives the ways to log in to all accounts of the user, and of root if it shares the password. */
+const IDENTIFY = String.raw`
+  hashed() { printf 'mysql_native_password USING PASSWORD(%s)' "$(text "$1")"; }
+  as_root() { MYSQL_PWD=$root_password "$client" -u root --batch --raw --skip-column-names; }
+  identify() {
+    users=$(text "$user")
+    [ "$root_password" != "$password" ] || users="$users, 'root'"
+    accounts=$(printf "SELECT CONCAT(QUOTE(User), '@', QUOTE(Host)) FROM mysql.global_priv WHERE User IN (%s)" "$users" | as_root)
+    printf '%s\n' "$accounts" | while read -r account; do
+      printf 'ALTER USER %s IDENTIFIED VIA %s;\n' "$account" "$1"
+    done | as_root
+  }`;
+
 /** The row of MariaDB. */
 export const MARIADB: Database = {
   name: "mariadb",
@@ -37,4 +50,10 @@ export const MARIADB: Database = {
         "'mysql_native_password'" "'$.authentication_string', PASSWORD($(text "$2"))" "$(text "$1")"
     }
     { reset "$user" "$password"; [ -z "$root_password" ] || reset root "$root_password"; } | mariadbd --bootstrap`,
+  rotation: {
+    acceptNext: `${IDENTIFY}\nidentify "$(hashed "$password") OR $(hashed "$next")"`,
+    dropOld: `${IDENTIFY}\nidentify "$(hashed "$next")"`,
+    // An account of MySQL has one way to log in.
+    except: /mysql(?:-server)?$/,
+  },
 };

@@ -1,3 +1,4 @@
+import { STAND_IN_ROLE } from "../../service/proxy_protocol/mod.ts";
 import { type Database, SQL_VARIABLES } from "./database.ts";
 
 /**
@@ -11,6 +12,14 @@ export const POSTGRES_OPTIONS: readonly string[] = [
   "max_wal_size=256MB",
   "recovery_init_sync_method=syncfs",
 ].flatMap((option) => ["-c", option]);
+
+/** Defines `sql`, which runs its input with :'user' and :'next'. The server's log gets none of these statements. */
+const ADMIN = String.raw`
+  user=$PGUSER
+  quiet='-c log_statement=none -c log_min_error_statement=panic -c log_min_duration_statement=-1 -c client_min_messages=error'
+  sql() {
+    { printf '\\set next %s\n' "$next"; cat; } | PGOPTIONS=$quiet psql -XwqAt -v ON_ERROR_STOP=1 -v user="$user"
+  }`;
 
 /** The row of PostgreSQL. */
 export const POSTGRES: Database = {
@@ -41,6 +50,42 @@ export const POSTGRES: Database = {
   resetPassword: String.raw`
     [ -e "$PGDATA/PG_VERSION" ] || exit 0
     chmod 700 "$PGDATA"
-    printf 'ALTER ROLE %s PASSWORD %s\n' "$(quoted '"' "$PGUSER")" "$(quoted "'" "$password")" |
+    printf 'ALTER ROLE %s PASSWORD %s\nDROP ROLE IF EXISTS ${STAND_IN_ROLE}\n' \
+      "$(quoted '"' "$PGUSER")" "$(quoted "'" "$password")" |
       postgres --single -c exit_on_error=on -c log_min_error_statement=panic -c log_statement=none template1 >/dev/null`,
+  rotation: {
+    // A hash of MD5 has the name that the client believes to use. The role's settings of each database are copied.
+    acceptNext: String.raw`${ADMIN}
+      if [ -n "$in_use" ]; then
+        obstacle=$(echo "SELECT 'uses TLS' WHERE current_setting('ssl') = 'on' UNION ALL
+          SELECT 'has a line for this user in pg_hba.conf' FROM pg_hba_file_rules
+          WHERE type <> 'local' AND (:'user' = ANY(user_name) OR 'sameuser' = ANY(database)) LIMIT 1" | sql)
+        [ -z "$obstacle" ] || { echo "the server $obstacle, so stop the services that use it first" >&2; exit 1; }
+      fi
+      sql <<'SQL'
+        BEGIN;
+        SELECT format('CREATE ROLE ${STAND_IN_ROLE} IN ROLE %I', :'user') WHERE to_regrole('${STAND_IN_ROLE}') IS NULL \gexec
+        SET LOCAL password_encryption = 'scram-sha-256';
+        SELECT format('ALTER ROLE ${STAND_IN_ROLE} LOGIN PASSWORD %L',
+          CASE WHEN rolpassword LIKE 'md5%' THEN 'md5' || md5(:'next' || rolname) ELSE :'next' END)
+          FROM pg_authid WHERE rolname = :'user' \gexec
+        DELETE FROM pg_db_role_setting WHERE setrole = '${STAND_IN_ROLE}'::regrole;
+        INSERT INTO pg_db_role_setting SELECT setdatabase, '${STAND_IN_ROLE}'::regrole, setconfig
+          FROM pg_db_role_setting JOIN pg_roles ON pg_roles.oid = setrole WHERE rolname = :'user';
+        ALTER ROLE ${STAND_IN_ROLE} SET role = :'user';
+        COMMIT;
+SQL
+      printf %s "$PGUSER"`,
+    // Where the socket asks for a password too, only the second role has the new one yet.
+    dropOld: `${ADMIN}
+      psql -Xwc '' 2>/dev/null || PGUSER=${STAND_IN_ROLE}
+      echo "ALTER ROLE :\\"user\\" PASSWORD :'next'" | sql`,
+    // A session whose role is gone fails in odd ways, so the role stays for it, without a password.
+    dropStandIn: String.raw`${ADMIN}
+      sql <<'SQL'
+        SELECT 'ALTER ROLE ${STAND_IN_ROLE} NOLOGIN PASSWORD NULL' WHERE to_regrole('${STAND_IN_ROLE}') IS NOT NULL \gexec
+        SELECT 'DROP ROLE IF EXISTS ${STAND_IN_ROLE}'
+          WHERE NOT EXISTS (SELECT FROM pg_stat_activity WHERE usename = '${STAND_IN_ROLE}') \gexec
+SQL`,
+  },
 };

@@ -1,6 +1,7 @@
-import type { Database } from "./database.ts";
+import { type Database, nextSecretOf } from "./database.ts";
 
 const SECRET = "REDIS_APP_PASSWORD";
+const NEXT = nextSecretOf(SECRET);
 
 /** The row of Redis. It takes its password from its command at each start. */
 export const REDIS: Database = {
@@ -12,7 +13,13 @@ export const REDIS: Database = {
   volume: "/data",
   secret: SECRET,
   // Redis erases its arguments when it starts. With {secret:NAME}, the container's launcher would keep showing them.
-  command: ["sh", "-c", `exec redis-server --appendonly yes --appendfsync always --requirepass "$${SECRET}"`],
+  // The end gives it both passwords if it restarts during a change of the password.
+  command: [
+    "sh",
+    "-c",
+    `exec redis-server --appendonly yes --appendfsync always --requirepass "$${SECRET}" ` +
+    `\${${NEXT}:+--user default on ">$${SECRET}" ">$${NEXT}" "~*" "&*" +@all}`,
+  ],
   env: [{ name: "REDISCLI_AUTH" }],
   // Without -e, it exits with 0 also if Redis answers that it cannot write to its disk.
   check: ["redis-cli", "-e", "ping"],
@@ -25,4 +32,9 @@ export const REDIS: Database = {
     client=$(command -v redis-cli || echo valkey-cli)
     [ -z "$password" ] || export REDISCLI_AUTH="$password"`,
   shell: 'exec "$client"',
+  // With -x, the last argument comes from stdin.
+  rotation: {
+    acceptNext: `printf '>%s' "$next" | "$client" -e -x ACL SETUSER default >&2`,
+    dropOld: `printf '>%s' "$next" | "$client" -e -x ACL SETUSER default resetpass >&2`,
+  },
 };

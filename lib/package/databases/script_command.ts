@@ -1,4 +1,5 @@
-import type { Database } from "./database.ts";
+import { CHANGED_SECRETS_FILE } from "../../service/proxy_protocol/mod.ts";
+import { type Database, nextSecretOf } from "./database.ts";
 
 /**
  * `setting DEFAULT NAME...` prints the first variable that is set, or the file that NAME_FILE names, as the official
@@ -22,4 +23,23 @@ const FUNCTIONS = String.raw`
 export function scriptCommand(database: Database, script: string, secret?: string): string[] {
   const text = [FUNCTIONS, 'password=$(setting "" "$@")', database.prelude, script].join("\n");
   return ["sh", "-ec", text, database.name, ...secret === undefined ? [] : [secret], ...database.passwordVariables];
+}
+
+/**
+ * Returns the command for a step of a change of the password in the variable `secret`. The running instance has the old
+ * password in its variables, so its health check learns the new one before the old one ends.
+ */
+export function rotationCommand(
+  database: Database,
+  step: "acceptNext" | "dropOld" | "dropStandIn",
+  secret: string,
+  isInUse: boolean,
+): string[] {
+  const tellCheck = String.raw`
+    for name; do
+      [ "$(setting "" "$name")" != "$next" ] || printf 'export %s=%s\n' "$name" "$next"
+    done >${CHANGED_SECRETS_FILE}.new
+    mv ${CHANGED_SECRETS_FILE}.new ${CHANGED_SECRETS_FILE}`;
+  const lines = [`next=$${nextSecretOf(secret)} in_use=${isInUse ? 1 : ""}`, ...step === "dropOld" ? [tellCheck] : []];
+  return scriptCommand(database, [...lines, database.rotation[step]].join("\n"), secret);
 }

@@ -2,6 +2,7 @@ import type { WrittenSettings } from "../../host/toml/mod.ts";
 import { programSettings } from "../config/mod.ts";
 import type { Database } from "./database.ts";
 import { MARIADB } from "./mariadb.ts";
+import { imageName } from "./image_names.ts";
 import { POSTGRES } from "./postgres.ts";
 import { REDIS } from "./redis.ts";
 
@@ -15,7 +16,7 @@ export const DATABASES: readonly Database[] = [POSTGRES, MARIADB, REDIS];
 export function databaseOf(written: { readonly settings?: WrittenSettings }): Database | undefined {
   const { image, isTcp } = programSettings(written);
   if (image === undefined || !isTcp) return undefined;
-  const name = image.reference.replace(/(?::[^/@]*)?(?:@.*)?$/, "");
+  const name = imageName(image.reference);
   return DATABASES.find(({ images }) => new RegExp(`(?:^|/)${images.source}`).test(name)) ??
     DATABASES.find(({ port }) => port === image.port && image.volumes.length > 0);
 }

@@ -2,6 +2,7 @@ import type { AgentApi } from "./supervision_api.ts";
 import type { AccessApi } from "./access_api.ts";
 import type { AppsApi } from "./apps_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
+import type { DatabasesApi } from "./databases_api.ts";
 import type { DataGateApi } from "./data_gate_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
 import type { GatewayFeedApi } from "./gateway_feed_api.ts";
@@ -51,6 +52,7 @@ export type AgentMethods =
   & PreviewApi
   & SecretsApi
   & GeneratedSecretsApi
+  & DatabasesApi
   & DataApi
   & DataTransferApi
   & KeysApi

@@ -69,3 +69,4 @@ export type * from "./upgrade_api.ts";
 export { STOPPED_NOTE } from "./stopped_scaling_note.ts";
 export type * from "./open_call_api.ts";
 export { DELAYED_START_VARIABLE } from "./release_variables.ts";
+export type * from "./databases_api.ts";

@@ -27,7 +27,7 @@ export interface SecretsApi {
   /**
    * Encrypts secrets for the nodes that may run `service`, and creates one release with them. Returns null if the
    * service has no release yet: the secrets then wait a week for a deploy from this node. Throws INVALID_ARGUMENT, and
-   * NOT_FOUND for the removal of an unknown secret.
+   * NOT_FOUND for the removal of an unknown secret. Throws FAILED_PRECONDITION for a password that a database would refuse.
    */
   setSecrets(service: string, secrets: SecretSetting[]): Promise<KeepAnswer | null>; // @remote
   /** The secrets of a service's current release, or those that wait for its first one. Sorted by name. */

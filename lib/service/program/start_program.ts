@@ -3,7 +3,7 @@ import { answerWithin, CellError, MS, ownAddress, plainVariables, SECOND, toCell
 import type { ProcessTree } from "../../host/sys/mod.ts";
 import type { Launch } from "../../host/sandbox/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
-import { programEvents, type ProgramSettings, takesPeers } from "../proxy_protocol/mod.ts";
+import { CHANGED_SECRETS_FILE, programEvents, type ProgramSettings, takesPeers } from "../proxy_protocol/mod.ts";
 import type { HttpSettings } from "../http_settings/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
 import { findProgram, localLaunch, withPlaceholders } from "./command_line.ts";
@@ -133,7 +133,7 @@ async function withHealthCommand(front: Front, port: ProgramPort | undefined, op
   const { HealthCommand } = await import("./health_command.ts");
   const [word = "", ...args] = filledCommand(health.command, port!, options);
   const launch = (): Launch =>
-    container?.joined().launch([word, ...args], {}) ??
+    container?.joined().launch(container.withSourced(CHANGED_SECRETS_FILE, [word, ...args]), {}) ??
       localLaunch([findProgram(word, filesFolder), ...args], filesFolder, workingFolder, {});
   // A check with an outdated password must not keep a database down after a reboot.
   const patienceMs = process.env[PROVEN_VARIABLE] ? Math.min(PROVEN_WAIT_MS_MAX, options.startTimeoutMs / 2) : Infinity;

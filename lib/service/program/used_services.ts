@@ -1,8 +1,9 @@
-import { addressPrefix, answerWithin, SECOND } from "../../base/mod.ts";
+import { addressPrefix, answerWithin, fullName, SECOND } from "../../base/mod.ts";
+import { ownScope } from "../../host/home/mod.ts";
 import type { ProcessTree } from "../../host/sys/mod.ts";
 import type { Container } from "../../image/container/mod.ts";
 import { openService } from "../client/mod.ts";
-import { MAIN_PORT, programReportIn, type ProgramSettings } from "../proxy_protocol/mod.ts";
+import { MAIN_PORT, programReportIn, type ProgramSettings, replacedUser } from "../proxy_protocol/mod.ts";
 import type { TunnelOptions } from "../tcp/mod.ts";
 import { HOST, throwWithoutPort } from "./program_port.ts";
 import type { UsedServiceFault } from "./health_checks.ts";
@@ -39,6 +40,7 @@ export async function openTunnels(
     // No other service can reach the network of a container.
     admit: container === undefined ? ownProcesses(tree) : () => undefined,
     serveSite: () => serveSite(used, callerService, log),
+    replacedUser: replacedUser(container?.secrets ?? process.env, fullName(used, ownScope())),
     warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
   });
   if (joinsNetwork) await (await import("./shared_network.ts")).joinNetwork(container, optionsOf);

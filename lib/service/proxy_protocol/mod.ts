@@ -34,3 +34,4 @@ export { failureIn, withFailure } from "./failure_header.ts";
 export * from "./deploy_visit.ts";
 export * from "./guard_headers.ts";
 export * from "./upgrades.ts";
+export { CHANGED_SECRETS_FILE, replacedUser, STAND_IN_ROLE, standInSecretOf } from "./database_logins.ts";

@@ -8,6 +8,7 @@ import type { Schema } from "../../schema/mod.ts";
 import { HTTP_PORT, MAIN_PORT, PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import type { Admission } from "./admission.ts";
 import { ConnectRetries } from "./connect_retries.ts";
+import { withStandInRole } from "./postgres_login.ts";
 import { relayToSite } from "./site_relay.ts";
 import { received, reset, send } from "./socket_streams.ts";
 import { EXPOSED_CALL } from "./tcp_handlers.ts";
@@ -34,6 +35,8 @@ export interface TunnelOptions {
   readonly exposedPort?: number;
   /** Starts an HTTP server for a service with `[cell.http]`, and resolves to its Unix socket. @default such a service is refused */
   readonly serveSite?: () => Promise<string>;
+  /** The user of PostgreSQL whose password is changing. See `withStandInRole`. */
+  readonly replacedUser?: string | undefined;
   /** Called when a connection is refused or breaks. */
   readonly warn: (message: string) => void;
 }
@@ -103,10 +106,12 @@ export class Tunnel {
       [this.options.open(), 0];
     this.#clients.set(client, calls + 1);
     try {
-      const { publicPort } = this.options;
-      if (publicPort !== undefined) return await relayToPort(socket, client, PROXY_METHODS.port, publicPort);
-      if (exposedPort !== undefined && await relayToExposed(socket, client, exposedPort)) return;
-      const input = new ReplayableInput(received(socket));
+      const { publicPort, replacedUser } = this.options;
+      const read: Reader = () =>
+        replacedUser === undefined ? received(socket) : withStandInRole(received(socket), replacedUser);
+      if (publicPort !== undefined) return await relayToPort(socket, read, client, PROXY_METHODS.port, publicPort);
+      if (exposedPort !== undefined && await relayToExposed(socket, read, client, exposedPort)) return;
+      const input = new ReplayableInput(read());
       await relay(socket, input, client).catch(async (error: unknown) => {
         // The client refuses a method that the service lacks before it sends anything.
         const schema = client.connectedSchema();
@@ -150,13 +155,13 @@ function relay(socket: Socket, input: ReplayableInput, client: RemoteService): P
  * Like `relay`, but sends nothing until an instance has confirmed the connection. Until then every failure may be retried,
  * also that of a call to a node that has just died, and no bytes of strangers are kept for it.
  */
-function relayToPort(socket: Socket, client: RemoteService, method: string, port: number): Promise<void> {
+function relayToPort(socket: Socket, read: Reader, client: RemoteService, method: string, port: number): Promise<void> {
   let isConfirmed = false;
   return callUntilConnected(socket, client, method, {
     async attempt(call) {
       const confirmed = Promise.withResolvers<boolean>();
       const input = async function* (): AsyncGenerator<Uint8Array> {
-        if (await confirmed.promise) yield* received(socket);
+        if (await confirmed.promise) yield* read();
       };
       try {
         for await (const bytes of call([port], input())) {
@@ -172,9 +177,9 @@ function relayToPort(socket: Socket, client: RemoteService, method: string, port
 }
 
 /** Returns false, and has read nothing, if Cell serves the peer itself, and `port` means its site or its one TCP port. */
-async function relayToExposed(socket: Socket, client: RemoteService, port: number): Promise<boolean> {
+async function relayToExposed(socket: Socket, read: Reader, client: RemoteService, port: number): Promise<boolean> {
   try {
-    await relayToPort(socket, client, PROXY_METHODS.exposed, port);
+    await relayToPort(socket, read, client, PROXY_METHODS.exposed, port);
     return true;
   } catch (error) {
     const schema = client.connectedSchema();
@@ -183,6 +188,9 @@ async function relayToExposed(socket: Socket, client: RemoteService, port: numbe
     throw new CellError("FAILED_PRECONDITION", `${schema.name} has not declared port ${port}`, { cause: error });
   }
 }
+
+/** Begins to read the bytes that a client sends. */
+type Reader = () => AsyncIterableIterator<Uint8Array>;
 
 /** Calls the method that carries a connection. `input` is its last argument. */
 type ConnectionCall = (args: readonly unknown[], input: AsyncIterator<Uint8Array>) => AsyncIterable<Uint8Array>;

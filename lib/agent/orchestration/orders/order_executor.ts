@@ -20,6 +20,7 @@ import {
   packagePath,
   roleOf,
 } from "../../../package/mod.ts";
+import { isRotationStep } from "../../../package/databases/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpecies } from "./old_species_installer.ts";
 import { ServiceFiles } from "./service_files.ts";
@@ -281,7 +282,8 @@ export class OrderExecutor implements SupervisorPort {
     const marks = { kept, sealed: release.settings, isLeased: order.isLeased || undefined, beforeRelease, canary };
     const olds = await this.#oldSpecies(service, order);
     await this.#change(service, () => {
-      const isStored = isThere || this.#adopt(service, order, olds) || this.#endSpecies(service, order);
+      const isStored = isThere || this.#adopt(service, order, olds) || this.#endSpecies(service, order) ||
+        this.#rotateInPlace(service, order);
       if (isStored) this.#configure(service, order, olds);
       else this.#install(service, order, code, marks, olds);
     });
@@ -383,6 +385,26 @@ export class OrderExecutor implements SupervisorPort {
       for (const { species } of ended) store.removeSpecies(service, species);
       store.mark(service, { kept: { number, id }, maySleep: undefined }, newest.number);
     });
+    this.#reload(service);
+    return true;
+  }
+
+  /**
+   * Marks a database's release as the ordered one, if the order is a step of `cell db rotate-password`. A restart would
+   * break its connections. Returns whether it has.
+   */
+  #rotateInPlace(service: string, { release: { number, id, ...code }, isLeased }: Order): boolean {
+    const { local: { store }, openSettings } = this.options;
+    const [only, other] = this.#stored(service)?.releases ?? [];
+    if (only?.package !== code.package || only.role !== "active" || other !== undefined) return false;
+    const { kept, sealed, isLeased: wasLeased = false } = only.marks;
+    if (kept === undefined || wasLeased !== isLeased) return false;
+    // Secrets that this node cannot read are being set anew, and the instance needs those.
+    const before = orElse(() => openSettings(service, sealed), undefined);
+    if (!before || !isRotationStep(packageManifest(code.package), before, openSettings(service, code.settings))) {
+      return false;
+    }
+    store.mark(service, { kept: { number, id }, sealed: code.settings }, only.number);
     this.#reload(service);
     return true;
   }

@@ -1,7 +1,7 @@
 import type { KeepAnswer, SecretsApi, SecretSetting, SecretStatus } from "../../../service/agent_api/mod.ts";
 import { answerWithin, CellError, orElse, SECOND, stageSuffix } from "../../../base/mod.ts";
 import type { Reader } from "../../../fleet/artifacts/mod.ts";
-import type { DesiredStateEditor, Fleet } from "../../../fleet/mod.ts";
+import type { DesiredStateEditor } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { packageManifest, programSettings } from "../../../package/mod.ts";
 import { changeSecrets, type LocalServices, missingSecrets, type SecretValues } from "../../services/mod.ts";
@@ -9,17 +9,15 @@ import type { ReleaseCode } from "../../../state/mod.ts";
 import { unconfinedError } from "../../../service/mod.ts";
 import { actingPerson } from "../../../service/people/mod.ts";
 import { assertOwnWaiting } from "../orders/confine_release.ts";
-import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { deployedByHand } from "../orders/takeover.ts";
+import { assertKeepsLogins, type DatabaseParts } from "./databases_service.ts";
 
 /** How long the removal of a secret waits for the package that says whether the service requires it. */
 const DOWNLOAD_MS_MAX = 3 * SECOND;
 
 /** The parts of the agent that `SecretsService` uses. */
-export interface SecretsParts {
-  readonly fleet: Fleet;
+export interface SecretsParts extends DatabaseParts {
   readonly editor: DesiredStateEditor;
-  readonly artifacts: FleetArtifacts;
 }
 
 /** Answers the agent's methods for secrets. */
@@ -37,6 +35,7 @@ export class SecretsService implements SecretsApi {
         `changing the secrets of ${service}: expected at least one, and each once`,
       );
     }
+    await assertKeepsLogins(local, this.parts, service, settings, (one) => this.secrets(one));
     if (await deployedByHand(local, fleet, service) !== undefined) {
       if (isLimited) throw unconfinedError(service, "changing its secrets");
       const answer = await changeSecrets(local, service, secrets);
