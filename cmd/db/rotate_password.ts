@@ -10,6 +10,8 @@
  * Each step may be repeated, so a second run finishes an interrupted one. The database's agent applies these changes of
  * secrets without a restart (`isRotationStep`).
  *
+ * A stopped database skips step 2, and gets the password written into its files, whichever one they have had.
+ *
  * A role of PostgreSQL has one password. So a second role, which acts as the first, has the new one during step 3, and the
  * users' workers put its name into each login (`withStandInRole`). That ends with one more release of each user.
  * Turned down: trusting all clients for a while, which an interruption would leave open; and another user name in the
@@ -72,7 +74,6 @@ export async function rotatePassword(service: string): Promise<Rotated> {
       `upgrade ${nameList(older.map(({ name }) => name))} to Cell ${SINCE} first`,
     );
   }
-  if ((await findService(agent, service))?.up === 0) throw refusal(service, `it does not run. See: cell status --all`);
   const rotated = { service, secret, users: holders };
   try {
     await runSteps(context, database, rotated, async (one, secrets) => {
@@ -98,9 +99,9 @@ async function runSteps(
   const [nextName, standInName] = [nextSecretOf(secret), standInSecretOf(secret)];
   const has = async (one: string, name: string): Promise<boolean> =>
     (await agent.secrets(one)).some((found) => found.name === name);
-  const isInUse = (await Promise.all(users.map((one) => findService(agent, one)))).some((kept) => !kept?.isStopped);
+  const isStopped = (await findService(agent, service))?.isStopped;
   const run = (step: Parameters<typeof rotationCommand>[1]): Promise<string> =>
-    runScript("changing the password", service, rotationCommand(database, step, secret, isInUse));
+    runScript("changing the password", service, rotationCommand(database, step, secret));
 
   if (await has(service, nextName)) {
     say(`${service}: finishing an interrupted change of the password`);
@@ -113,20 +114,23 @@ async function runSteps(
   // The scripts put it into statements as it is.
   if (!/^[0-9a-f]+$/.test(next)) throw new CellError("FAILED_PRECONDITION", `${nextName} is not from this command`);
   if (!current) {
-    const user = await run("acceptNext");
-    const standIn = database.rotation.dropStandIn ? [{ name: standInName, value: `${service} ${user}` }] : [];
-    say(`${service}: it accepts the old and the new password`);
+    const user = isStopped ? "" : await run("acceptNext");
+    const standIn = user === "" ? [] : [{ name: standInName, value: `${service} ${user}` }];
+    say(`${service}: its users get the new password`);
     for (const one of users) await set(one, [{ name: secret, value: next }, ...standIn]);
     await set(service, [{ name: secret, value: next }]);
   }
-  await run("dropOld");
+  if (!isStopped) await run("dropOld");
+  else if (database.resetPassword !== undefined) {
+    await runScript("changing the password", service, scriptCommand(database, database.resetPassword, secret));
+  }
   say(`${service}: it accepts only the new password`);
   if (database.rotation.dropStandIn) {
     for (const one of users) {
       if (await has(one, standInName)) await set(one, [{ name: standInName, value: null }]);
       else await untilSettled(agent, one);
     }
-    await run("dropStandIn");
+    if (!isStopped) await run("dropStandIn");
   }
   await set(service, [{ name: nextName, value: null }]);
 }

@@ -46,6 +46,7 @@
  *   extensions, sealed secrets.
  * - The store: its log, commands and snapshots.
  * - Data: a copy's state, journal and log of sent positions, the backup's lag, hung disks, `restored-data.json`.
+ * - Databases: the journal `cell-upgrade/journal` in the old folder of an unfinished `cell db upgrade`.
  * - Workflows: the journal `.cell-runs` in a service's data folder.
  * - The cluster's backup: its place with the deputy's states and the earlier keys, `backup.json`, `backup-deputy.json`,
  *   `restore.json`, `backup-progress.json`. The snapshot of a node's events, in the place and in `events/restored/`, is

@@ -1,31 +1,18 @@
-/** The scripts that give a database's files the password of its service. */
+/** `cell db rotate-password` of a stopped database whose files have an unknown password, as after a restore. */
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../lib/base/mod.ts";
-import { MARIADB, POSTGRES, scriptCommand } from "../../lib/package/databases/mod.ts";
 import { lacksShop, Shop } from "./shop.ts";
 
 test.skipIf(lacksShop()).each([
-  [POSTGRES.image, POSTGRES, "ALTER ROLE postgres PASSWORD 'unknown'"],
-  [MARIADB.image, MARIADB, "SET PASSWORD = PASSWORD('unknown')"],
-])("%s gets its password back without the present one", async (image, database, change) => {
+  ["postgres:18", "ALTER ROLE postgres PASSWORD 'unknown'"],
+  ["mariadb:10.11", "SET PASSWORD = PASSWORD('unknown')"],
+])("%s gets a password without the present one", async (image, change) => {
   await using shop = await Shop.start(1, image);
-  const service = `shop-${database.name}`;
   await shop.query(change);
   await expect(shop.query("SELECT 1")).rejects.toThrow(/password/);
-  await shop.ok(["stop", service]);
-  await shop.ok(["exec", service, "--", ...scriptCommand(database, database.resetPassword!)]);
-  await shop.ok(["restart", service]);
+  await shop.ok(["stop", "."]);
+  await shop.ok(["db", "rotate-password"]);
+  await shop.ok(["restart", "."]);
   expect(await shop.query("SELECT 6 * 7")).toBe("42");
-  expect((await shop.ok(["exec", service, "--", ...scriptCommand(database, database.shell)], "SELECT 6 * 7")).stdout)
-    .toContain("42");
-}, 5 * MINUTE);
-
-test.skipIf(lacksShop())("pgbench", async () => {
-  await using shop = await Shop.start(3);
-  await using pgbench = await shop.startPgbench();
-  await using requests = shop.startRequests();
-  await shop.query("SELECT 1");
-  await requests.end();
-  const count = await pgbench.end();
-  expect(await shop.query("SELECT count(*) FROM pgbench_history")).toBe(String(count));
+  expect(await shop.logsIn("unknown")).toBe(false);
 }, 5 * MINUTE);

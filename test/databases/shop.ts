@@ -13,12 +13,19 @@ import { lacksImages, useStandIn } from "../import/add/images.ts";
 
 /** It logs in anew for each call, so that a wrong password fails the very next one. */
 const WEB = `export async function query(text: string): Promise<string> {
+  return await ask(url(), text);
+}
+export async function logsIn(password: string): Promise<boolean> {
+  const text = process.env.REDIS_URL ? "PING" : "SELECT 1";
+  return await ask(Object.assign(new URL(url()), { password }).href, text).then(() => true, () => false);
+}
+async function ask(url: string, text: string): Promise<string> {
   if (process.env.REDIS_URL) {
-    const redis = new Bun.RedisClient(process.env.REDIS_URL, { autoReconnect: false });
+    const redis = new Bun.RedisClient(url, { autoReconnect: false });
     const [command, ...words] = text.split(" ");
     return String(await redis.send(command!, words).finally(() => redis.close()));
   }
-  await using sql = new Bun.SQL(process.env.DATABASE_URL!, { max: 1, connectionTimeout: 120 });
+  await using sql = new Bun.SQL(url, { max: 1, connectionTimeout: 120 });
   return String((await sql.unsafe(text).values())[0]);
 }
 export function url(): string {
@@ -92,6 +99,11 @@ export class Shop implements AsyncDisposable {
   /** Returns the first row of a statement that the service `shop` runs, with commas between its values. */
   query(text: string, ...options: string[]): Promise<string> {
     return this.node.call("shop", "query", JSON.stringify(text), ...options);
+  }
+
+  /** Whether the database lets the service `shop` in with this password. */
+  logsIn(password: string): Promise<boolean> {
+    return this.node.call("shop", "logsIn", JSON.stringify(password));
   }
 
   /** The URL with which the service `shop` logs in. */

@@ -22,6 +22,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/cluster/fleet/single_machine_to_cluster",
   "test/cluster/fleet/undone_changes",
   "test/data",
+  "test/databases",
   "test/events",
   "test/home_stage/schedule_storm",
   "test/home_stage/storm",

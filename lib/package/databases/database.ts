@@ -48,7 +48,7 @@ export interface Database {
 
 /** The steps of a change of password in a running server. Each may be repeated. They find the new password in `$next`. */
 export interface RotationScripts {
-  /** Makes the server accept `$next` beside `$password`. `$in_use` is set unless all its users are stopped. */
+  /** Makes the server accept `$next` beside `$password`. */
   readonly acceptNext: string;
   /** Makes the server accept only `$next`, which is its `$password` by now. */
   readonly dropOld: string;

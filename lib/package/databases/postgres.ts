@@ -56,12 +56,10 @@ export const POSTGRES: Database = {
   rotation: {
     // A hash of MD5 has the name that the client believes to use. The role's settings of each database are copied.
     acceptNext: String.raw`${ADMIN}
-      if [ -n "$in_use" ]; then
-        obstacle=$(echo "SELECT 'uses TLS' WHERE current_setting('ssl') = 'on' UNION ALL
-          SELECT 'has a line for this user in pg_hba.conf' FROM pg_hba_file_rules
-          WHERE type <> 'local' AND (:'user' = ANY(user_name) OR 'sameuser' = ANY(database)) LIMIT 1" | sql)
-        [ -z "$obstacle" ] || { echo "the server $obstacle, so stop the services that use it first" >&2; exit 1; }
-      fi
+      obstacle=$(echo "SELECT 'uses TLS' WHERE current_setting('ssl') = 'on' UNION ALL
+        SELECT 'has a line for this user in pg_hba.conf' FROM pg_hba_file_rules
+        WHERE type <> 'local' AND (:'user' = ANY(user_name) OR 'sameuser' = ANY(database)) LIMIT 1" | sql)
+      [ -z "$obstacle" ] || { echo "the server $obstacle, so stop the application first: cell stop ." >&2; exit 1; }
       sql <<'SQL'
         BEGIN;
         SELECT format('CREATE ROLE ${STAND_IN_ROLE} IN ROLE %I', :'user') WHERE to_regrole('${STAND_IN_ROLE}') IS NULL \gexec

@@ -33,13 +33,12 @@ export function rotationCommand(
   database: Database,
   step: "acceptNext" | "dropOld" | "dropStandIn",
   secret: string,
-  isInUse: boolean,
 ): string[] {
   const tellCheck = String.raw`
     for name; do
       [ "$(setting "" "$name")" != "$next" ] || printf 'export %s=%s\n' "$name" "$next"
     done >${CHANGED_SECRETS_FILE}.new
     mv ${CHANGED_SECRETS_FILE}.new ${CHANGED_SECRETS_FILE}`;
-  const lines = [`next=$${nextSecretOf(secret)} in_use=${isInUse ? 1 : ""}`, ...step === "dropOld" ? [tellCheck] : []];
+  const lines = [`next=$${nextSecretOf(secret)}`, ...step === "dropOld" ? [tellCheck] : []];
   return scriptCommand(database, [...lines, database.rotation[step]].join("\n"), secret);
 }
