@@ -7,7 +7,7 @@
  */
 import { basename, dirname, relative } from "node:path";
 import { CellError, shellText, toCellError } from "../../lib/base/mod.ts";
-import { enterApp, lockApp, type ScopedService } from "../../lib/deploy/app/mod.ts";
+import { type AppLock, enterApp, lockApp, type ScopedService } from "../../lib/deploy/app/mod.ts";
 import { attribute, findService, settleSideRelease } from "../../lib/deploy/rollout/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
 import { parseToml, valueAt } from "../../lib/host/toml/mod.ts";
@@ -61,8 +61,8 @@ export async function upgradePostgres(program: Program, service: string, to: num
   const root = appFolderAround(".");
   const source = root === undefined ? undefined : enterApp(root).services.find((one) => one.service === service);
   if (source === undefined) throw refusal(service, "it changes the cell.toml, so run it in the application's folder");
-  await using _lock = await lockApp(printingContext(agent), realm);
-  return await new Upgrade(program, agent, source, to).run();
+  await using lock = await lockApp(printingContext(agent), realm);
+  return await new Upgrade(program, agent, lock, source, to).run();
 }
 
 class Upgrade {
@@ -72,6 +72,7 @@ class Upgrade {
   constructor(
     private readonly program: Program,
     private readonly agent: AgentClient,
+    private readonly lock: AppLock,
     private readonly source: ScopedService,
     private readonly to: number,
   ) {
@@ -198,7 +199,12 @@ class Upgrade {
   /** Without instances, an exactly-one service stays stopped. */
   async #deploy(journal: Journal, flags: { dryRun?: true }): Promise<void> {
     this.#write(journal, "newText");
-    await deployService(this.program, { mode: "deploy", source: this.source.folder }, { ...flags, instances: 0 });
+    await deployService(
+      this.program,
+      { mode: "deploy", source: this.source.folder },
+      { ...flags, instances: 0 },
+      this.lock,
+    );
   }
 
   async #look(): Promise<Found> {

@@ -1,4 +1,4 @@
-import { scopedRelease } from "../../lib/deploy/app/mod.ts";
+import { type AppLock, scopedRelease } from "../../lib/deploy/app/mod.ts";
 import { execute, plan, withImportAdvice } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
 import { connectToDestination, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
@@ -18,12 +18,17 @@ import { confirmPlan } from "../deploy_output/confirm_plan.ts";
 import { deployContext } from "./deploy_context.ts";
 import { assertBounds, type DeployFlags } from "./deploy_options.ts";
 
-/** `cell deploy` and `cell swap` of one service. */
-export function deployService(program: Program, named: Release, flags: DeployFlags): Promise<void> {
-  return withImportAdvice({ emit: sayEvent }, named.source, () => planAndExecute(program, named, flags));
+/** `cell deploy` and `cell swap` of one service. A caller that has the application's lock passes it. */
+export function deployService(program: Program, named: Release, flags: DeployFlags, heldLock?: AppLock): Promise<void> {
+  return withImportAdvice({ emit: sayEvent }, named.source, () => planAndExecute(program, named, flags, heldLock));
 }
 
-async function planAndExecute(program: Program, named: Release, flags: DeployFlags): Promise<void> {
+async function planAndExecute(
+  program: Program,
+  named: Release,
+  flags: DeployFlags,
+  heldLock: AppLock | undefined,
+): Promise<void> {
   const release = scopedRelease(named);
   const given = { ...flags, ...flags.replicas !== undefined && { instances: flags.replicas } };
   assertBounds(given);
@@ -32,7 +37,7 @@ async function planAndExecute(program: Program, named: Release, flags: DeployFla
   const { target, on, ...destination } = await connectToDestination({ emit: sayEvent }, release, given);
   await using agent = destination.agent;
   const options = { ...given, variables, on };
-  const context = deployContext(program, agent, options);
+  const context = { ...deployContext(program, agent, options), heldLock };
   await using planned = await plan(context, { release, target }, options);
   const only = planned.services[0]!;
   const { service, species, sha256, events } = only.built;

@@ -50,7 +50,7 @@ export const GUIDES: { readonly [page: string]: readonly string[] } = {
   "services/events": ["publish", "events"],
   "services/workflows": ["runs"],
   "services/import": ["import"],
-  "services/databases": ["add"],
+  "services/databases": ["add", "db"],
   "services/macros": ["expand"],
   "services/programs": ["forward"],
   "services/testing": ["test"],

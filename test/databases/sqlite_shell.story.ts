@@ -23,7 +23,10 @@ test.skipIf(lacksTools("sqlite3"))("it opens the application's only file, and na
   const shell = (stdin: string, ...args: string[]) => machine.cell(["db", "shell", ...args], { cwd, stdin });
   await machine.ok(["deploy", "."], { cwd });
 
-  expect(await shell("INSERT INTO notes VALUES ('one'); SELECT * FROM notes;")).toMatchObject({ exit: 0, stdout: "one\n" });
+  expect(await shell("INSERT INTO notes VALUES ('one'); SELECT * FROM notes;")).toMatchObject({
+    exit: 0,
+    stdout: "one\n",
+  });
   expect((await shell("SELECT * FROM nothing_here;\nINSERT INTO notes VALUES ('two');")).exit).toBe(1);
   expect(await machine.call<number>("notes", "count")).toBe(1);
   expect(await shell("", "web")).toMatchObject({ exit: 1, stderr: expect.stringContaining("has no file") });

@@ -20,9 +20,12 @@ test.skipIf(lacksShop())("a failed load goes back, an interrupted one goes on, a
   await using shop = await Shop.start(1, "postgres:15", (one) => one.edit(FILE, narrow));
   const settings = (): string => readFileSync(join(shop.folder, FILE), "utf8");
   const written = settings();
-  await shop.ok(["db", "shell"], `CREATE TABLE orders (id serial PRIMARY KEY, item text);
+  await shop.ok(
+    ["db", "shell"],
+    `CREATE TABLE orders (id serial PRIMARY KEY, item text);
     INSERT INTO orders (item) SELECT md5(n::text) || 'ä' FROM generate_series(1, 50000) n;
-    CREATE ROLE reader; CREATE DATABASE archive OWNER reader; ${OUTDATED};`);
+    CREATE ROLE reader; CREATE DATABASE archive OWNER reader; ${OUTDATED};`,
+  );
   const upgrade = ["db", "upgrade", "--to", "18"];
 
   expect((await shop.cell(["db", "upgrade", "--to", "14"])).stderr).toContain("it is 15 already");
@@ -46,7 +49,8 @@ test.skipIf(lacksShop())("a failed load goes back, an interrupted one goes on, a
   expect(await shop.query(STATE)).toBe("18,50001,50001");
   expect(await shop.query("SELECT datdba::regrole::text FROM pg_database WHERE datname = 'archive'")).toBe("reader");
   expect((await shop.ok(upgrade)).stderr).toContain("it is PostgreSQL 18 already");
-  expect((await shop.ok(["exec", "shop-postgres", "--", "find", "/var/lib/postgresql", "-name", "dump.sql"])).stdout).toBe("");
+  expect((await shop.ok(["exec", "shop-postgres", "--", "find", "/var/lib/postgresql", "-name", "dump.sql"])).stdout)
+    .toBe("");
 
   await shop.ok(["deploy", "."]);
   expect(await shop.query(STATE)).toBe("18,50001,50001");

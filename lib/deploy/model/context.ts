@@ -22,6 +22,8 @@ export interface Context extends Reporter {
 
 /** The context that a program gives to `plan` and `execute`. */
 export interface DeployContext extends Context {
+  /** The lock of the application, if this deploy is a step of a command that has it. */
+  readonly heldLock?: (AsyncDisposable & { confirm(): Promise<void> }) | undefined;
   /** The role that serves the store. */
   storeRole(): RoleEntry;
   /** Whether a person would see a new backup key, and no log would keep it. */

@@ -71,7 +71,7 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
   await using held = new AsyncDisposableStack();
   const generating = generatingApp(built);
   const locked = scope ?? generating;
-  const lock = locked && !options.dryRun ? held.use(await lockApp(context, locked.app)) : undefined;
+  const lock = locked && !options.dryRun ? context.heldLock ?? held.use(await lockApp(context, locked.app)) : undefined;
   await runChecks(context, "locked", built);
 
   const previewed = await preview(context, built, releases);

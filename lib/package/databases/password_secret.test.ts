@@ -1,7 +1,15 @@
 import { expect, test } from "bun:test";
 import { templateValue } from "../../base/mod.ts";
 import { parseServiceConfig, type ServiceConfig } from "../config/mod.ts";
-import { databaseOf, isRotationStep, passwordSecretOf, placesOfPassword, POSTGRES, scriptCommand, withMajor } from "./mod.ts";
+import {
+  databaseOf,
+  isRotationStep,
+  passwordSecretOf,
+  placesOfPassword,
+  POSTGRES,
+  scriptCommand,
+  withMajor,
+} from "./mod.ts";
 
 function server(image: string, more = "", port = 5432): ServiceConfig {
   return parseServiceConfig("cell.toml", `[cell]\nimage = "${image}"\n${more}\n[cell.tcp]\nport = ${port}`);
@@ -33,7 +41,9 @@ test("only the steps of a rotation spare a database its restart", () => {
   const old = { POSTGRES_PASSWORD: "old", CELL_SECRET_NAMES: "POSTGRES_PASSWORD" };
   const both = { ...old, _CELL_NEXT_POSTGRES_PASSWORD: "new" };
   const isStep = isRotationStep.bind(undefined, server("postgres"));
-  expect([isStep(old, both), isStep(both, { ...both, POSTGRES_PASSWORD: "new" }), isStep(both, old)]).not.toContain(false);
+  expect([isStep(old, both), isStep(both, { ...both, POSTGRES_PASSWORD: "new" }), isStep(both, old)]).not.toContain(
+    false,
+  );
   expect([isStep(old, old), isStep(both, { ...both, POSTGRES_PASSWORD: "x" }), isStep(old, { ...both, TZ: "UTC" })])
     .not.toContain(true);
   expect(isRotationStep(server("own/api", "", 80), old, both)).toBe(false);

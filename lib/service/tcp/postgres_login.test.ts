@@ -18,7 +18,9 @@ async function passed(bytes: Buffer, chunkBytes: number, user = "änn"): Promise
 
 test.each([1, 7, 1000])("the user is replaced once, in chunks of %d bytes", async (size) => {
   const later = startup("user", "änn");
-  expect(await passed(Buffer.concat([SSL_REQUEST, startup("options", "", "user", "änn", "database", "shop"), later]), size))
+  expect(
+    await passed(Buffer.concat([SSL_REQUEST, startup("options", "", "user", "änn", "database", "shop"), later]), size),
+  )
     .toEqual(Buffer.concat([SSL_REQUEST, startup("options", "", "user", "cell_rotation", "database", "shop"), later]));
 });
 
