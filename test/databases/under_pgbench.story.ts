@@ -22,7 +22,7 @@ test.skipIf(lacksShop() || lacksSsh())(
     await using laptop = new CommandMachine();
     await using ssh = SshServer.of(shop.node);
     const db = async (line: string, stdin = ""): Promise<string> => {
-      const args = ["db", ...line.split(" "), "--remote", shop.node.name];
+      const args = ["db", ...line.split(" "), "--remote", "vps"];
       const { exit, stdout, stderr } = await laptop.cell(args, { cwd: shop.folder, env: ssh.env, stdin });
       expect(exit, stderr).toBe(0);
       return stdout;
