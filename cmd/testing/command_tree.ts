@@ -8,7 +8,7 @@ export const ENDLESS: readonly string[] = [
   ...ROLES.map(({ name }) => name),
 ];
 /** The commands that only have subcommands. */
-const GROUPS: readonly string[] = ["secret", "kv", "registry", "registry key", "wait", "bundle"];
+const GROUPS: readonly string[] = ["secret", "db", "kv", "registry", "registry key", "wait", "bundle"];
 
 /** A command or a subcommand, with the words that name it. */
 export interface NamedCommand {
