@@ -5,6 +5,7 @@
  */
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../lib/base/mod.ts";
+import type { InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import { until } from "../harness/mod.ts";
 import { lacksShop, Shop } from "./shop.ts";
 
@@ -31,12 +32,16 @@ test.skipIf(lacksShop()).each(SERVERS)(
     }
     expect(await shop.logsIn(password)).toBe(true);
 
+    const instances = async (): Promise<InstanceStatus[]> =>
+      (await shop.node.ask<InstanceStatus[]>("instances")).filter((one) => one.service === service);
+    const { pid } = (await instances())[0]!;
     await using requests = shop.startRequests(ask);
     await shop.ok(["db", "rotate-password"]);
     expect(await shop.logsIn(password)).toBe(false);
     expect((await shop.ok(["db", "shell"], `${ask}\n`)).stdout).toContain(user);
     expect((await shop.ok(["secret", "ls"])).stdout).not.toContain("_CELL_");
     expect(await requests.end()).toBeGreaterThan(0);
+    expect(await instances()).toMatchObject([{ pid, state: "up" }]);
     expect((await shop.cell(["health", "--all"])).stdout).not.toContain("[cell.health]");
     expect((await shop.ok(["logs", "."])).stdout).not.toContain("Access denied for user 'app'@'127.0.0.1'");
 

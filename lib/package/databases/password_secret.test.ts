@@ -38,7 +38,7 @@ test.each([
 });
 
 test("only the steps of a rotation spare a database its restart", () => {
-  const old = { POSTGRES_PASSWORD: "old", CELL_SECRET_NAMES: "POSTGRES_PASSWORD" };
+  const old = { POSTGRES_PASSWORD: "old" };
   const both = { ...old, _CELL_NEXT_POSTGRES_PASSWORD: "new" };
   const isStep = isRotationStep.bind(undefined, server("postgres"));
   expect([isStep(old, both), isStep(both, { ...both, POSTGRES_PASSWORD: "new" }), isStep(both, old)]).not.toContain(

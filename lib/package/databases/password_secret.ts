@@ -1,5 +1,4 @@
-import { templateIn } from "../../base/mod.ts";
-import { SECRET_NAMES_VARIABLE } from "../../service/agent_api/mod.ts";
+import { plainVariables, templateIn } from "../../base/mod.ts";
 import { programSettings } from "../config/mod.ts";
 import type { PackageManifest } from "../format/mod.ts";
 import { nextSecretOf } from "./database.ts";
@@ -32,20 +31,20 @@ export function passwordSecretOf(
 
 /**
  * Whether two releases of a package differ only as `cell db rotate-password` makes those of a database differ. Each has
- * its variables and secrets, as its worker gets them.
+ * its variables and secrets.
  */
 export function isRotationStep(
   manifest: Pick<PackageManifest, "settings">,
   before: Variables,
   after: Variables,
 ): boolean {
-  const secret = passwordSecretOf(manifest, after, after[SECRET_NAMES_VARIABLE]?.split(" ") ?? []);
+  const secret = passwordSecretOf(manifest, after, Object.keys(plainVariables(after)));
   if (secret === undefined) return false;
   const next = nextSecretOf(secret);
   const changed = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
   return changed.length > 0 &&
     changed.every((name) =>
-      name === next || name === SECRET_NAMES_VARIABLE || (name === secret && after[secret] === before[next])
+      name === next || (name === secret && after[secret] === before[next])
     );
 }
 
