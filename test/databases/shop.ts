@@ -125,12 +125,12 @@ export class Shop implements AsyncDisposable {
   }
 
   /** Calls `query` with one statement, again and again. */
-  startRequests(text = "SELECT 1"): Load {
+  startRequests(text = "SELECT 1", ...options: string[]): Load {
     const failures: string[] = [];
     let count = 0;
     let isOver = false;
     const running = (async () => {
-      for (; !isOver; count++) await this.query(text).catch((error: Error) => failures.push(error.message));
+      for (; !isOver; count++) await this.query(text, ...options).catch((error: Error) => failures.push(error.message));
     })();
     const stop = (): Promise<void> => (isOver = true, running);
     return {

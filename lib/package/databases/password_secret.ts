@@ -43,9 +43,7 @@ export function isRotationStep(
   const next = nextSecretOf(secret);
   const changed = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
   return changed.length > 0 &&
-    changed.every((name) =>
-      name === next || (name === secret && after[secret] === before[next])
-    );
+    changed.every((name) => name === next || (name === secret && after[secret] === before[next]));
 }
 
 /**

@@ -35,9 +35,10 @@ export class SecretsService implements SecretsApi {
         `changing the secrets of ${service}: expected at least one, and each once`,
       );
     }
+    const isOwn = await deployedByHand(local, fleet, service) !== undefined;
+    if (isOwn && isLimited) throw unconfinedError(service, "changing its secrets");
     await assertKeepsLogins(local, this.parts, service, settings, (one) => this.secrets(one));
-    if (await deployedByHand(local, fleet, service) !== undefined) {
-      if (isLimited) throw unconfinedError(service, "changing its secrets");
+    if (isOwn) {
       const answer = await changeSecrets(local, service, secrets);
       return await this.#warned(answer, secrets, local.supervisor.deployed.get(service)?.releases.at(-1));
     }
