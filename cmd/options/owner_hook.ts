@@ -2,7 +2,7 @@ import type { AnyCommand } from "../command/command.ts";
 import { configsAbove } from "./configs_above.ts";
 
 /** The commands that change the service in their first operand. A deploy names the owner in its plan. */
-const CHANGING: readonly string[] = ["stop", "restart", "rm", "scale", "move", "rollback", "secret", "data"];
+const CHANGING: readonly string[] = ["stop", "restart", "rm", "scale", "move", "rollback", "secret", "data", "db"];
 /** These name the owner only in another application's folder, so that they stay quick and quiet elsewhere. */
 const VISITING: readonly string[] = ["exec", "logs", "ps", "status", "forward", "runs"];
 

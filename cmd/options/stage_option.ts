@@ -6,7 +6,7 @@ import { asUsage } from "./as_usage.ts";
 
 /** The commands that accept `--stage`, which concern services, events or keys. Nodes and the cluster have no stages. */
 const STAGED_COMMANDS: readonly string[] = [
-  ...["deploy", "swap", "rollback", "scale", "stop", "restart", "move", "rm", "secret", "data", "exec"],
+  ...["deploy", "swap", "rollback", "scale", "stop", "restart", "move", "rm", "secret", "data", "db", "exec"],
   ...["run", "call", "forward", "bench", "route", "publish", "events", "runs", "kv", "lock", "gateway token"],
   ...["ps", "status", "top", "logs", "history", "discover", "describe", "check", "diff", "generate", "test", "wait"],
 ];
