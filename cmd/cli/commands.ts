@@ -259,12 +259,6 @@ const SERVICES: readonly Row[] = [
     remote: "local",
     load: () => import("../project/import.ts"),
   },
-  {
-    usage: "add DATABASE [SERVICE...]",
-    summary: "add postgres, mariadb or redis to a project",
-    remote: "client",
-    load: () => import("../project/add.ts"),
-  },
 ];
 
 const NODE: readonly Row[] = [
@@ -451,6 +445,12 @@ const DEVELOPMENT: readonly Row[] = [
     operands: ["reference"],
     remote: "client",
     load: () => import("../project/describe.ts"),
+  },
+  {
+    usage: "add DATABASE [SERVICE...]",
+    summary: "add postgres, mariadb or redis to a project",
+    remote: "client",
+    load: () => import("../project/add.ts"),
   },
   {
     usage: "check FILE...",
