@@ -197,6 +197,13 @@ const SERVICES: readonly Row[] = [
     load: () => import("../data/data.ts"),
   },
   {
+    usage: "db ACTION [SERVICE]",
+    summary: "open, upgrade or give a password to a database",
+    operands: ["action"],
+    remote: "client",
+    load: () => import("../db/db.ts"),
+  },
+  {
     usage: "domains [cert|renew]",
     summary: "show the public hosts and their certificates",
     operands: ["action"],
@@ -251,12 +258,6 @@ const SERVICES: readonly Row[] = [
     operands: ["file"],
     remote: "local",
     load: () => import("../project/import.ts"),
-  },
-  {
-    usage: "add DATABASE [SERVICE...]",
-    summary: "add postgres, mariadb or redis to a project",
-    remote: "client",
-    load: () => import("../project/add.ts"),
   },
 ];
 
@@ -444,6 +445,12 @@ const DEVELOPMENT: readonly Row[] = [
     operands: ["reference"],
     remote: "client",
     load: () => import("../project/describe.ts"),
+  },
+  {
+    usage: "add DATABASE [SERVICE...]",
+    summary: "add postgres, mariadb or redis to a project",
+    remote: "client",
+    load: () => import("../project/add.ts"),
   },
   {
     usage: "check FILE...",
