@@ -52,11 +52,12 @@ function addCommand(): AnyCommand {
     )
     .option("--app <name>", "an application or a service; may be repeated", collect)
     .option("--stage <pattern>", "only these stages, such as 'pr-*'; may be repeated", collect)
+    .addOption(new Option("--data-from <source>", "those stages may get this data").choices(["production"] as const))
     .option("--until <duration>", "ends after this time, such as 30d", durationWithin(SECOND, UNTIL_MS_MAX))
     .option("--json", "print { name, key, level, apps, stages, until }")
-    .action(async (name, { key, can: level, app: apps = [], stage: stages = [], until: lastsMs }, add) => {
+    .action(async (name, { key, can: level, app: apps = [], stage: stages = [], dataFrom, until: lastsMs }, add) => {
       const until = lastsMs === undefined ? null : new Date(Date.now() + lastsMs);
-      const grant = { name, key: readFingerprint(key), level, apps, stages, until };
+      const grant = { name, key: readFingerprint(key), level, apps, stages, ...dataFrom && { dataFrom }, until };
       await withAgent(async (agent) => {
         const earlier = await agent.addGrant(grant);
         say(`${name} has access, with --remote cell@HOST: ${rightsText(grant)}`);
@@ -91,8 +92,13 @@ function removeCommand(): AnyCommand {
     });
 }
 
-function rightsText({ level, apps, stages, until }: Grant): string {
-  const scope = stages.length === 0 ? "production and all stages" : `the stages ${stages.join(", ")}`;
+function stagesText({ stages, dataFrom }: Grant): string {
+  return stages.join(", ") + (dataFrom === undefined ? "" : ` (with the data of ${dataFrom})`);
+}
+
+function rightsText(grant: Grant): string {
+  const { level, apps, stages, until } = grant;
+  const scope = stages.length === 0 ? "production and all stages" : `the stages ${stagesText(grant)}`;
   const what = level === "admin" ? "everything" : `${level} ${apps.join(", ")} in ${scope}`;
   return `${what}, ${until === null ? "without an end" : `until ${localTime(until)}`}`;
 }
@@ -115,13 +121,14 @@ async function readableSecrets(
   return secrets;
 }
 
-function rowOf({ name, level, apps, stages, until, lastSeen }: ListedGrant): string[] {
+function rowOf(grant: ListedGrant): string[] {
+  const { name, level, apps, until, lastSeen } = grant;
   const end = until === null ? "-" : `${localTime(until)}${until.getTime() <= Date.now() ? " (expired)" : ""}`;
   return [
     name,
     level,
     apps.join(", ") || "all",
-    stages.join(", ") || "all",
+    stagesText(grant) || "all",
     end,
     lastSeen ? localTime(lastSeen) : "never",
   ];

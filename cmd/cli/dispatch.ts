@@ -13,6 +13,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __container: () => import("../hidden/container.ts"),
   __service: () => import("../hidden/service.ts"),
   __expand: () => import("../hidden/expand.ts"),
+  __expire: () => import("../hidden/expire.ts"),
   __host: () => import("../hidden/open_host.ts"),
   __image: () => import("../hidden/image.ts"),
   __intercept: () => import("../hidden/intercept.ts"),

@@ -47,11 +47,10 @@ export function pushCommand(): AnyCommand {
         `All data of ${service} will be replaced with ${folder}, ${content}.\nIts present files will be kept aside. If it runs, it will restart.`,
         yes,
       );
-      await reportReplacement(
-        agent,
-        service,
-        agent.pushData(service, readSourceFolder(realpathSync(folder))),
-        "json" in command.optsWithGlobals(),
-      );
+      const push = () => agent.pushData(service, readSourceFolder(realpathSync(folder)));
+      const outcomes = (await agent.kept(service))?.stage === undefined
+        ? push()
+        : (await import("./push_to_stage.ts")).pushToStage(agent, service, push);
+      await reportReplacement(agent, service, outcomes, "json" in command.optsWithGlobals());
     });
 }

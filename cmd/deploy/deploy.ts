@@ -1,11 +1,13 @@
 import { statSync } from "node:fs";
 import { Option } from "@commander-js/extra-typings";
-import { orElse, UsageError } from "../../lib/base/mod.ts";
+import { DAY, orElse, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import { assertNoPlainServices, isAppFolder } from "../../lib/project/app/mod.ts";
 import { CELL_KEYS } from "../../lib/package/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { assertAppOptions } from "../options/app_options.ts";
+import { durationWithin } from "../options/duration.ts";
+import { parsePastTime } from "../options/time.ts";
 import { addKeyOptions } from "../options/key_options.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
@@ -14,7 +16,21 @@ import { remoteSession } from "../remote/current_session.ts";
 import { addReleaseOptions, assertOneCount, type DeployFlags } from "./deploy_options.ts";
 import { deploySource } from "./deploy_source.ts";
 
-const APP_OPTIONS = ["prune", "breaking", "force", "yes", "pull", "observe", "leave-data", "dry-run", "json"];
+const STAGE_OPTIONS = ["data-from", "at", "expire"];
+/** The maximum value of `--expire`. */
+const EXPIRE_MS_MAX = 365 * DAY;
+const APP_OPTIONS = [
+  "prune",
+  "breaking",
+  "force",
+  "yes",
+  "pull",
+  "observe",
+  "leave-data",
+  "dry-run",
+  "json",
+  ...STAGE_OPTIONS,
+];
 const APP_ADVICE = "Write settings into a service's cell.toml, or deploy its folder alone";
 const PLACEMENT_OPTIONS = ["instances", "min", "max", "idle", "on", "keep", "spread", "where", "replace-after"];
 
@@ -48,6 +64,9 @@ export function command(program: Program): AnyCommand {
     .optionsGroup(HEADINGS.app)
     .option("--prune", "remove the services that have left the application")
     .option("--breaking", "allow changes that break only the application's callers")
+    .addOption(new Option("--data-from <source>", "copy this data into the stage").choices(["production"] as const))
+    .option("--at <time>", "with --data-from: as the backup has it for then", (text) => parsePastTime(text))
+    .option("--expire <duration>", "remove the stage and its data then", durationWithin(SECOND, EXPIRE_MS_MAX))
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
   addReleaseOptions(deploy, "deploy even if it breaks callers or replaces another service");

@@ -4,6 +4,7 @@ import { findRole } from "../../lib/service/role/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
 import type { Program } from "../command/command.ts";
 import { printingContext, type PrintOptions } from "../deploy_output/print_event.ts";
+import { connectToServiceNode } from "../exec/service_node.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { dependenciesOfSource } from "../registry/install_dependencies.ts";
 import { openStore } from "../store/kv/open_store.ts";
@@ -16,6 +17,7 @@ export function deployContext({ roles }: Program, agent: AgentClient, options: P
     // Some CI systems give their jobs a terminal.
     canShowKey: () => process.stderr.isTTY && !process.env["CI"],
     openStore: () => openStore({ roles }),
+    connectToServiceNode: (service) => connectToServiceNode(service, undefined),
     selfCommand,
     provideDependencies: dependenciesOfSource,
   };

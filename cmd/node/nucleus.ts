@@ -84,6 +84,7 @@ async function runAgent(
     aliveCommand: selfCommand("registry", "alive", "--if-due"),
     imageCommand: selfCommand("__image"),
     backupCommand: selfCommand("__backup"),
+    expireCommand: selfCommand("__expire"),
     hostCommand: selfCommand("__host"),
     bridgeCommand: selfCommand("__bridge"),
     isDetached: detached,

@@ -1,5 +1,5 @@
 /** `--stage` sets CELL_STAGE, so the option and the variable are one mechanism, and child processes stay in the stage. */
-import { assertStageName } from "../../lib/base/mod.ts";
+import { assertStageName, assertStagePattern } from "../../lib/base/mod.ts";
 import { currentStage, STAGE_VARIABLE } from "../../lib/host/home/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
 import { asUsage } from "./as_usage.ts";
@@ -29,8 +29,11 @@ export function withStageOption(name: string, command: AnyCommand): AnyCommand {
 }
 
 function addStageOption(command: AnyCommand): AnyCommand {
+  const [help, parse] = command.name() === "secret"
+    ? ["in this stage, or all like 'pr-*'; or $CELL_STAGE", enterStageOrPattern]
+    : ["in this stage, or $CELL_STAGE", enterStage];
   for (const one of [command, ...command.commands]) {
-    one.option("--stage <name>", "in this stage, or $CELL_STAGE", enterStage);
+    one.option("--stage <name>", help, parse);
   }
   // Hide the line for --help to make space for --stage, so that each help still fits a screen.
   command.addHelpOption(command.createOption("-h, --help").hideHelp());
@@ -40,4 +43,12 @@ function addStageOption(command: AnyCommand): AnyCommand {
 function enterStage(name: string): string {
   asUsage(() => assertStageName(name));
   return process.env[STAGE_VARIABLE] = name;
+}
+
+/** A pattern is no stage to be in, so it is only the option's value. */
+function enterStageOrPattern(name: string): string {
+  if (!name.includes("*")) return enterStage(name);
+  asUsage(() => assertStagePattern(name));
+  delete process.env[STAGE_VARIABLE];
+  return name;
 }

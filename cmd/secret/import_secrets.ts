@@ -11,6 +11,7 @@ import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { stagePatternOf } from "./pattern_secrets.ts";
 import { changeSecrets } from "./change_secrets.ts";
 import { planImport, type PlannedSecret, type Receiver } from "./plan_import.ts";
 import { assertNoMissingPassword } from "./read_secret_value.ts";
@@ -35,7 +36,8 @@ export function importCommand(): AnyCommand {
     .option("--yes", "do not ask before files outside of the project are used")
     .option("--json", "print [{ service, name, state, from }]")
     .option("--on <node>", ON_NODE)
-    .action(async (path = ".", { all = false, replace = false, json, ...options }) => {
+    .action(async (path = ".", { all = false, replace = false, json, ...options }, command) => {
+      if (stagePatternOf(command)) throw new UsageError("--stage: an import is for one stage, not for a pattern");
       const folder = appFolderAround(path);
       if (folder === undefined) {
         throw new UsageError(`${path} is no application. First run: cell import ${shellText(path)}`);

@@ -1,6 +1,6 @@
 import type { SecretStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
+import { CellError, nameList, stagedName, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { reportGaps } from "../command/incomplete_answer.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -16,6 +16,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { assertTakesSecrets, changeSecrets } from "./change_secrets.ts";
+import { changePatternSecrets, listPatternSecrets, stagePatternOf } from "./pattern_secrets.ts";
 import { importCommand } from "./import_secrets.ts";
 import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
 import {
@@ -72,10 +73,10 @@ function setCommand(): AnyCommand {
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
-    .action(async (service, name, options, { args }) => {
+    .action(async (service, name, options, set) => {
       // Check the arguments here, because the parser's own errors would print a secret value that was passed as an
       // argument.
-      if (args.length > 2 || name?.includes("=")) {
+      if (set.args.length > 2 || name?.includes("=")) {
         throw new UsageError(
           "the value is read from stdin, since arguments stay in the shell's history and other users see them: " +
             "cell secret set SERVICE NAME < FILE",
@@ -86,10 +87,11 @@ function setCommand(): AnyCommand {
       }
       if (options.new && options.on === undefined) await ensureAgent();
       await using agent = await connectToAgent({ node: options.on });
+      const pattern = stagePatternOf(set);
       if (options.new) await assertOwnName(agent, service);
       await assertTakesSecrets(agent, service, options.on).catch((error: unknown) => {
         if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
-        if (options.new) return;
+        if (options.new || pattern !== undefined) return;
         error.message += "\nFor a secret before its first deploy, add --new.";
         throw error;
       });
@@ -97,9 +99,10 @@ function setCommand(): AnyCommand {
         ? withoutPlaceholders(await readSecretsFiles(options.envFile!))
         : { secrets: [{ name, value: await readSecret(name) }], warnings: [] };
       assertNoMissingPassword(given);
-      const existing = given.some(({ value }) => value === "") ? await agent.secrets(service) : [];
+      const existing = given.some(({ value }) => value === "") ? await secretsOf(agent, service, pattern) : [];
       const { secrets, warnings } = withoutErasures(given, existing.map((secret) => secret.name));
       warn([...ofFile, ...warnings, ...replacedSecretWarnings(secrets.map((secret) => secret.name))]);
+      if (pattern !== undefined) return await changePatternSecrets(agent, service, pattern, secrets, options);
       await changeSecrets(agent, service, secrets, options);
       if (options.new) await claimWaitingSecrets(agent, service);
     });
@@ -116,8 +119,10 @@ function rmCommand(): AnyCommand {
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
-    .action(async (service, name, options) => {
+    .action(async (service, name, options, rm) => {
       await using agent = await connectToAgent({ node: options.on });
+      const pattern = stagePatternOf(rm);
+      if (pattern) return await changePatternSecrets(agent, service, pattern, [{ name, value: null }], options);
       await assertTakesSecrets(agent, service, options.on);
       // Removing a secret may be what repairs unreadable ones.
       const secrets = await askForAdvice(`the secrets of ${service}`, agent.secrets(service));
@@ -140,10 +145,13 @@ function lsCommand(): AnyCommand {
     .argument("[service]", "a service (default: all)", parseDeployedName)
     .option("--json", "print [{ service, name, setAt, setBy, readers, exposedTo }]")
     .option("--on <node>", ON_NODE)
-    .action(async (service, { json, on }) => {
+    .action(async (service, { json, on }, ls) => {
       await using agent = await connectToAgent({ node: on });
-      if (service !== undefined && await agent.kept(service) === null) await assertTakesSecrets(agent, service, on);
-      const services = service === undefined ? await allServices(agent) : [service];
+      const pattern = stagePatternOf(ls);
+      const services = pattern !== undefined ? [] : service === undefined ? await allServices(agent) : [service];
+      if (services[0] === service && service && await agent.kept(service) === null) {
+        await assertTakesSecrets(agent, service, on);
+      }
       const secrets: (SecretStatus & { service: string })[] = [];
       for (const one of services) {
         const ofOne = await agent.secrets(one).catch((error: CellError) => {
@@ -153,10 +161,20 @@ function lsCommand(): AnyCommand {
         });
         secrets.push(...ofOne.map((secret) => ({ service: one, ...secret })));
       }
+      if (pattern !== undefined || service === undefined) {
+        const isAsked = (name: string): boolean => isListed(name) && name === stagedName(service ?? name, pattern);
+        secrets.push(...(await listPatternSecrets(agent)).filter((one) => isAsked(one.service)));
+      }
       if (json) return await printJson(secrets);
       if (secrets.length === 0) return say(`no secrets; cell secret set ${service ?? "SERVICE"} NAME sets one`);
       await printLines(titledTable(COLUMNS, secrets.map(rowOf), stdoutStyle()));
     });
+}
+
+/** The secrets of a service, or those for its stages that match `pattern`. */
+async function secretsOf(agent: AgentClient, service: string, pattern: string | undefined): Promise<SecretStatus[]> {
+  if (pattern === undefined) return await agent.secrets(service);
+  return (await listPatternSecrets(agent)).filter((one) => one.service === stagedName(service, pattern));
 }
 
 async function allServices(agent: AgentClient): Promise<string[]> {

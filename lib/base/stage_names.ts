@@ -30,6 +30,19 @@ export function assertStageName(name: string, place = ""): void {
   throw new CellError("INVALID_ARGUMENT", place + why);
 }
 
+/** Throws INVALID_ARGUMENT unless `pattern` is a stage's name, in which one `*` may stand for any text. */
+export function assertStagePattern(pattern: string): void {
+  if (!pattern.includes("*")) return assertStageName(pattern);
+  if (/^(?!-|.*--|.*-$)[a-z0-9-]*\*[a-z0-9-]*$/.test(pattern)) return;
+  throw new CellError("INVALID_ARGUMENT", 'a pattern is the name of a stage with one * in it, such as "pr-*"');
+}
+
+/** Whether a stage's name matches a pattern of `assertStagePattern`. */
+export function matchesStage(pattern: string, stage: string): boolean {
+  const [start = "", end] = pattern.split("*");
+  return end === undefined ? stage === start : stage.startsWith(start) && stage.slice(start.length).endsWith(end);
+}
+
 /**
  * Appends the stage's suffix to the name of a service or event, unless it is already there. An undefined `stage` means
  * production, which has no suffix.

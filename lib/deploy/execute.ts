@@ -14,6 +14,7 @@ import { type Plan, releasesIn } from "./planner/mod.ts";
 import { decommissionRole, removeKept, undoRelease } from "./rollout/mod.ts";
 import { applyRelease, provideStore } from "./targets/mod.ts";
 import { provideSecrets } from "./secrets/mod.ts";
+import { fillStage, providePatternSecrets, removeUnfinished, startServices, stopServices } from "./stage_data/mod.ts";
 
 /** A wave of an application's deploy has failed, and the releases up to it were undone. */
 export class UndoneDeploy extends RolloutError {
@@ -35,42 +36,55 @@ type Failures = ReadonlyMap<string, string>;
 /**
  * Runs the steps of a plan in order, verifies the result, and yields what happens. Throws the error of a failed step, or
  * `UndoneDeploy` if a release of an application fails. A service that keeps crashing fails the deploy too.
- * No further step begins once the consumer has stopped.
+ * A failure before a stage's new data is scrubbed removes the stage. No further step begins once the consumer has stopped.
  */
 export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncGenerator<DeployEvent, void, void> {
   assert(!plan.options.dryRun, "the plan of a dry run is not executed");
   return eventsOf<DeployEvent>(async (emit) => {
-    const results = new HeldResults(emit, plan);
-    const context = { ...caller, emit: results.emit };
-    const { steps, app, lock } = plan;
-    // The verification comes before an application's commit, because a committed deploy cannot be undone.
-    const lastWave = steps.findLastIndex(({ kind }) => kind === "release");
-    const verifiedIndex = lastWave < 0 ? steps.length - 1 : lastWave;
-    const released = releasesIn(steps).map(({ built }) => built.service);
-    let crashing: string[] = [];
-    for (const [index, step] of steps.entries()) {
-      await emit({ kind: "step-began", step });
-      let failures: Failures | void;
-      try {
-        failures = await runStep(context, plan, step);
-        if (failures?.size) await results.release();
-        else if (index === verifiedIndex) {
-          crashing = await verify(context, plan, results);
-          failures = new Map(
-            crashing.filter((one) => released.includes(one)).map((one) => [one, `${one} keeps crashing`]),
-          );
-        }
-      } catch (error) {
-        await results.release();
-        throw error;
-      } finally {
-        await emit({ kind: "step-ended", step });
-      }
-      if (app && lock && failures?.size) throw await undo(context, app.name, lock, steps.slice(0, index + 1), failures);
+    try {
+      await runSteps(caller, emit, plan);
+    } catch (error) {
+      const filling = plan.steps.find((step) => step.kind === "fill-stage");
+      if (filling === undefined) throw error;
+      await plan[Symbol.asyncDispose]();
+      await removeUnfinished({ ...caller, emit }, filling.app, plan.services.map(({ built }) => built.service));
+      throw error;
     }
-    // An application gets here only with crashes of services that it has not changed. Its command reports those.
-    if (app === undefined && crashing.length > 0) throw await undoCrashing(context, plan.services[0]!);
   });
+}
+
+async function runSteps(caller: Omit<DeployContext, "emit">, emit: DeployContext["emit"], plan: Plan): Promise<void> {
+  const results = new HeldResults(emit, plan);
+  const context = { ...caller, emit: results.emit };
+  const { steps, app, lock } = plan;
+  // The verification comes before an application's commit, because a committed deploy cannot be undone.
+  const lastWave = steps.findLastIndex(({ kind }) => kind === "release" || kind === "start");
+  const verifiedIndex = lastWave < 0 ? steps.length - 1 : lastWave;
+  // A stage with new data starts after its commit, and has no earlier state to go back to.
+  const released = plan.options.dataFrom ? [] : releasesIn(steps).map(({ built }) => built.service);
+  let crashing: string[] = [];
+  for (const [index, step] of steps.entries()) {
+    await emit({ kind: "step-began", step });
+    let failures: Failures | void;
+    try {
+      failures = await runStep(context, plan, step);
+      if (failures?.size) await results.release();
+      else if (index === verifiedIndex) {
+        crashing = await verify(context, plan, results);
+        failures = new Map(
+          crashing.filter((one) => released.includes(one)).map((one) => [one, `${one} keeps crashing`]),
+        );
+      }
+    } catch (error) {
+      await results.release();
+      throw error;
+    } finally {
+      await emit({ kind: "step-ended", step });
+    }
+    if (app && lock && failures?.size) throw await undo(context, app.name, lock, steps.slice(0, index + 1), failures);
+  }
+  // An application gets here only with crashes of services that it has not changed. Its command reports those.
+  if (app === undefined && crashing.length > 0) throw await undoCrashing(context, plan.services[0]!);
 }
 
 /** Emits the findings of the verification, and returns the services that keep crashing. */
@@ -99,6 +113,18 @@ async function runStep(context: DeployContext, plan: Plan, step: Step): Promise<
     case "provide-secrets":
       await plan.lock?.confirm();
       return await provideSecrets(context, step);
+    case "provide-pattern-secrets":
+      return await providePatternSecrets(context, step);
+    case "set-terms":
+      await plan.lock?.confirm();
+      return await agent.setStageTerms(step.terms);
+    case "stop":
+      return await stopServices(context, step.services);
+    case "fill-stage":
+      await plan.lock?.confirm();
+      return await fillStage(context, step);
+    case "start":
+      return await startServices(context, step.waves);
     case "install-dependencies":
       return await context.provideDependencies(step.path, step.name, {});
     case "found-store":

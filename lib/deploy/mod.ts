@@ -35,6 +35,7 @@
  *     verification/  asks the nodes for crashes, and for data outside of volumes
  *     app/           an application's scope and lock; restores its services, removes its stages
  *     secrets/       an application's generated secrets
+ *     stage_data/    a stage's end, its shared secrets, and its copy of production's data
  *     planner/       the checks, and the steps
  */
 export { execute, UndoneDeploy } from "./execute.ts";

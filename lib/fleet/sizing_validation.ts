@@ -31,7 +31,7 @@ export function sizingOf(request: KeepRequest, keptAs?: Keep, mayBeZero = false)
     maxReplicas,
     idleMs,
     // Allow deploying in the stopped state: a program may be unable to start before its data is pushed or restored.
-    isStopped: keep === "exactly-one" && request.replicas === 0,
+    isStopped: request.isStopped === true || (keep === "exactly-one" && request.replicas === 0),
   };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
 }

@@ -5,10 +5,10 @@ import { serviceNameOf } from "../host/home/mod.ts";
 import { resolveSourceFile } from "../service/mod.ts";
 import { inspectPath, usersThatCount } from "../host/file_trust/mod.ts";
 import {
-  beforeReleaseOf,
   type BuildStage,
   CONFIG_FILE,
   configFile,
+  hooksOf,
   isAppFolder,
   NO_CONFIG,
   programSettings,
@@ -107,8 +107,8 @@ export function serviceSource(fileOrFolder: string, name: string | undefined, st
   }
   const mayBeEntry = (file: string): boolean =>
     !config.exclude?.includes(file) && (http?.static === undefined || !isPartOfSite(folder, http.static, file));
-  const script = join(beforeReleaseOf(config)?.script ?? "");
-  const sources = sourcesIn(folder).filter((file) => file !== script && mayBeEntry(file));
+  const scripts = hooksOf(config).map(({ script = "" }) => join(script));
+  const sources = sourcesIn(folder).filter((file) => !scripts.includes(file) && mayBeEntry(file));
   const entry = obviousEntry(folder, sources) ?? npmEntries(folder).find(mayBeEntry);
   const mayBeSite = (http !== undefined || !existsSync(configFile(identity.folder))) &&
     existsSync(join(folder, "index.html"));

@@ -9,7 +9,7 @@ import {
   renamesOwnCode,
   workingPathWarnings,
 } from "./bundler/mod.ts";
-import { beforeReleaseOf, programSettings, type ServiceConfig } from "./config/mod.ts";
+import { hooksOf, programSettings, type ServiceConfig } from "./config/mod.ts";
 import { isInWalMode } from "./format/mod.ts";
 import type { CodeRequest, PackedCode } from "./unbundled/mod.ts";
 
@@ -43,7 +43,7 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
 export function needsTree(config: ServiceConfig, graph: ImportGraph): boolean {
   const { files = [], external = [], writable = [] } = config;
   return files.length + external.length + writable.length > 0 || programSettings(config).http?.static !== undefined ||
-    beforeReleaseOf(config) !== undefined || !graph.isFaithful ||
+    hooksOf(config).length > 0 || !graph.isFaithful ||
     graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph) ||
     // The bundler would copy an imported database without the commits in its `-wal`.
     graph.files.some((input) => !isInstalled(input) && isInWalMode(input));

@@ -25,14 +25,15 @@ const VIEW_OWN = words(`logs logsWithRequests requestLines kept whereabouts kept
   scaling sandboxWarnings follow followKept gap endsForPort portNews offerNews dataStatus waitingApp speciesUse
   copyReceivedAt listRuns look`);
 const DEPLOY_ANY = words(`machine builder storePackage blobOffset storeBlob stageData controlExec changeFormat
-  deadLetters allDeadLetters`);
+  deadLetters allDeadLetters stageTerms patternSecrets`);
 const DEPLOY_OWN = words(`unfitFor storePackageChanges packageFiles packageFilePages packageImports latestPackage
   packageImages imageNodes resolveImage downloadImage pullImage buildImage previewKeep keep previewRollback rollback
   undoRelease attributeRelease scale stop restart changeOn scaleByLoad schemaChanges tryBackup visitSite lockApp
   beginAppStep finishAppDeploy cancelAppDeploy restoreAppMember setWaitingApp deleteStageData secrets setSecrets
   secretsLostWith retainSecrets retainedSecrets dropRetainedSecrets findSecrets provideSecrets exec execInside pushData
   holdData restoreData backupState pullDataAs listKeys restoreKey deleteKey pullKey acceptUnrestored retryRuns cancelRuns
-  runMisfits acceptRunMisfits runSchedule purgeEvents remove`);
+  runMisfits acceptRunMisfits runSchedule purgeEvents setStageTerms productionData copyProductionData dataLogin
+  setPatternSecrets providePatternSecrets remove`);
 /** These would turn to a registry, so only their refusal is tried. */
 const PULLING = words("resolveImage downloadImage pullImage buildImage");
 const METHODS = Object.keys(AGENT_SCHEMA.methods);
@@ -237,6 +238,26 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     await ok("ann", "exec notes -- touch note");
     await ok("ann", "data pull notes pulled");
     expect(existsSync(join(laptop.folder, "pulled/note"))).toBe(true);
+  });
+
+  test("a key for stages gets production's data and the secrets of a pattern only as an admin allows", async () => {
+    const preview = "deploy shop --stage pr-2 --data-from production --expire 1d";
+    const refused = { exit: 5, stderr: expect.stringContaining("ci may only") };
+    expect(await cell("ci", "secret set orders TOKEN --stage pr-*")).toMatchObject(refused);
+    await ok("ada", "secret set orders TOKEN --stage pr-*");
+    expect(await cell("ci", preview)).toMatchObject(refused);
+    expect(await vps.ask("kept", "notes--pr-2")).toBeNull();
+    await grant("bot", "--app shop --can deploy --stage pr-* --data-from production");
+    await ok("bot", preview);
+    expect(await ok("bot", "exec notes --stage pr-2 -- ls")).toContain("note\n");
+    expect(await ok("bot", "exec orders --stage pr-2 -- printenv TOKEN")).toBe("typed\n");
+    expect(await historyOf("bot")).toContain("access notes--pr-2 a copy of production's data was requested");
+    expect((await cell("bot", "data pull notes stolen")).exit).toBe(5);
+    using session = new RawSession(ssh, "ci");
+    const copy = Array.fromAsync(session.agent().stream("copyProductionData", ["shop/pr-2", ["notes--pr-2"]]));
+    expect(await copy.catch(({ code }) => code)).toBe("PERMISSION_DENIED");
+    await ok("bot", "rm --stage pr-2 --app shop --delete-data --yes");
+    expect(await vps.ask<unknown[]>("stageTerms", "pr-2")).toEqual([]);
   });
 
   test("a name that a person has reserved is not hers once the owner has deployed it", async () => {

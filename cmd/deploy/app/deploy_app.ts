@@ -62,7 +62,7 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   for (const { built } of releases) sayNextRuns(built.service, built.events);
   for (const { built } of planned.services) await sayPortAddresses(built.service, publicPortsOf(built.config));
   // A change of any service can break a site that itself is unchanged.
-  if (releases.length > 0) await saySitesOfApp(agent, planned);
+  if (releases.length > 0 || flags.dataFrom) await saySitesOfApp(agent, planned);
 }
 
 /** Prints the addresses of all sites, also after one has failed. Throws OutcomeError for those that have. */
@@ -110,9 +110,10 @@ function crashingText(findings: readonly KnownFinding[]): string {
 }
 
 /** Returns the summary line of a successful deploy. */
-function outcomeText({ name: app, order: { steps, left } }: AppOverview, { prune }: DeployOptions): string {
+function outcomeText({ name: app, order: { steps, left } }: AppOverview, { prune, dataFrom }: DeployOptions): string {
   const parts = [
     ...steps.length > 0 ? [`${counted(steps.flat().length, "service")} changed`] : [],
+    ...dataFrom ? [`data copied from ${dataFrom}`] : [],
     ...prune && left.length > 0 ? [`${nameList(left)} removed`] : [],
   ];
   return parts.length === 0 ? `${app} is up to date` : `${app} is deployed: ${parts.join(", ")}`;

@@ -109,6 +109,12 @@ export class DataLeases extends Ownership {
     return this.manager.assertPossible(service);
   }
 
+  /** Like `sync`, for a worker whose outputs wait for the answer. See `OutputHolds`. */
+  confirm(service: string, fence: number): ReturnType<Ownership["sync"]> {
+    const sync = () => this.sync(service, fence);
+    return this.node?.transfers.outputHolds.after(service, sync) ?? sync();
+  }
+
   /** See `TaskLeases.startWait`. */
   startWait(service: string, sha256: string): Promise<unknown> | undefined {
     return hungDiskOf(service)?.doubt ?? this.node?.startWait(service, sha256) ??

@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import {
@@ -25,6 +26,8 @@ import {
   type Variables,
 } from "../../data/backup/mod.ts";
 import { CHANGE_FORMAT, FileTable, removeTree, removeTreeSync } from "../../data/changes/mod.ts";
+import { SIDE_SUFFIXES } from "../../data/watch/mod.ts";
+import { EVENTS_FILE, RUNS_FILE } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../package/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type {
@@ -32,6 +35,8 @@ import type {
   BackupStatus,
   DataFrame,
   DataTransferApi,
+  PullItem,
+  PullStep,
   ReplacedData,
   SchemaChanges,
 } from "../../service/agent_api/mod.ts";
@@ -41,7 +46,9 @@ import { OwnedBackup } from "./backups.ts";
 import type { DataOptions } from "./data_options.ts";
 import { assertFillsVolume, imageVolumesOf } from "./image_volumes.ts";
 import { migrationStart } from "./migration_start.ts";
+import { OutputHolds } from "./output_holds.ts";
 import type { OwnedData } from "./owned_data.ts";
+import { pullInSteps } from "./stepwise_pull.ts";
 
 const STAGED = "staged";
 /** The folder, beside a copy's state, in which single keys are staged. */
@@ -58,6 +65,7 @@ interface Entry extends OwnedData {
 
 /** The backups, pulls, pushes and restores of the data that this node owns. */
 export class Transfers implements DataTransferApi {
+  readonly outputHolds: OutputHolds = new OutputHolds();
   readonly #entries = new Map<string, Entry>();
   readonly #replacing = new Set<string>();
   /** Resolves when the final backup uploads have ended for all data that this node no longer owns. */
@@ -176,12 +184,25 @@ export class Transfers implements DataTransferApi {
     }
   }
 
+  async *pullDataInSteps(service: string, steps: AsyncIterable<PullStep>): AsyncGenerator<PullItem, void, void> {
+    const entry = this.required(service);
+    using reader = entry.capture.reader(new FileTable());
+    for await (const item of pullInSteps(reader, steps, () => this.outputHolds.begin(service))) {
+      if (entry.ended.aborted) throw notOwner(service);
+      yield item;
+    }
+  }
+
   async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
     this.assertMayWrite(service);
     const volumes = imageVolumesOf(this.options.local, service) ?? [];
-    const check = (staged: string): void => assertFillsVolume(staged, volumes);
+    const isStaged = this.options.fleet().plan(service)?.size.isStaged === true;
+    const prepare = (staged: string): void => {
+      assertFillsVolume(staged, volumes);
+      if (isStaged) removePendingWork(staged);
+    };
     const signal = currentCall()?.signal;
-    yield await this.#replace(service, frames, signal, check);
+    yield await this.#replace(service, frames, signal, prepare);
     await this.#untilStarted(service, signal);
   }
 
@@ -245,7 +266,7 @@ export class Transfers implements DataTransferApi {
     service: string,
     frames: AsyncIterable<DataFrame>,
     signal: AbortSignal | undefined,
-    check?: (staged: string) => void,
+    prepare?: (staged: string) => void,
   ): Promise<ReplacedData> {
     const staged = join(this.required(service).metaFolder, STAGED);
     if (this.#replacing.has(service)) throw new CellError("ABORTED", "another command is replacing its data");
@@ -258,7 +279,7 @@ export class Transfers implements DataTransferApi {
       await mkdir(staged, 0o700);
       const state = await replayFrames(frames, staged, signal);
       signal?.throwIfAborted();
-      check?.(staged);
+      prepare?.(staged);
       const entry = this.required(service);
       await entry.replaceFiles(async () => {
         outcome = `cell data ${service} shows which files it has now`;
@@ -300,6 +321,13 @@ export class Transfers implements DataTransferApi {
       }
       return read.variables;
     };
+  }
+}
+
+/** Deletes the runs and the events in a folder. Production goes on with them, so a stage would do their work again. */
+function removePendingWork(folder: string): void {
+  for (const name of [RUNS_FILE, EVENTS_FILE]) {
+    for (const suffix of ["", ...SIDE_SUFFIXES]) rmSync(join(folder, name + suffix), { force: true });
   }
 }
 

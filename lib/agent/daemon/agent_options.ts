@@ -18,6 +18,8 @@ export interface AgentOptions extends RolesOptions {
   readonly imageCommand?: readonly string[];
   /** The command that uploads a state of the cluster's backup. */
   readonly backupCommand?: readonly string[];
+  /** The command that removes an expired stage; APP/STAGE is appended. */
+  readonly expireCommand?: readonly string[];
   /** The command that signs a registry author's weekly `alive` record. */
   readonly aliveCommand?: readonly string[];
   /** Whether no parent waits for this process. @default false */

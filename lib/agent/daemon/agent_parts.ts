@@ -24,6 +24,7 @@ import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { isResumed } from "./binary_upgrade.ts";
 import { UnsavedDataFindings, VerificationService } from "../health/mod.ts";
+import { StageExpiry, StagesService, TermsBook } from "../stages/mod.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
@@ -66,6 +67,7 @@ export class AgentParts {
   readonly roleRenewal: RoleRenewal;
   readonly history: HistoryRecorder;
   readonly grants: GrantBook;
+  readonly expiry: StageExpiry;
   readonly runs: RunWatch;
   /** The objects that handle the agent's RPC methods. */
   readonly handlers: readonly object[];
@@ -133,6 +135,7 @@ export class AgentParts {
       log,
     });
     this.grants = new GrantBook(fleet, log);
+    this.expiry = new StageExpiry(new TermsBook(fleet), fleet, options.expireCommand, log);
     const handlers = roleHandlers(AGENT_SCHEMA, this.#createHandlers(node));
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }
@@ -224,6 +227,12 @@ export class AgentParts {
       node,
       new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
       ...this.kept.handlers,
+      new StagesService(
+        new TermsBook(fleet),
+        this.kept.artifacts,
+        this.kept.secrets,
+        (service) => local.store.service(service)?.releases.at(-1)?.package,
+      ),
       this.domains,
       new VerificationService(this.services, this.kept.sites, this.domains),
       this.gatewayFeed,
@@ -240,7 +249,7 @@ export class AgentParts {
       events.storedMethods,
       new ClusterService(cluster, local),
       new ServiceTrustService(supervisor, cluster, settings.id),
-      new SyncService(supervisor, (service, fence) => supervisor.syncs.track(service, leases.sync(service, fence))),
+      new SyncService(supervisor, (service, fence) => supervisor.syncs.track(service, leases.confirm(service, fence))),
       new ExecService(supervisor.tasks, supervisor.deployed, log, (service) => {
         const plan = fleet.view?.plan(service);
         return plan?.trial && plan.releases[1]?.package;

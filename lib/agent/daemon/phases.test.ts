@@ -30,6 +30,7 @@ class World {
       lend: fake("lend"),
       backup: fake("backup"),
       grants: fake("grants", "begin"),
+      expiry: fake("expiry", "begin"),
       history: fake("history", "begin", "end"),
       roleRenewal: fake("roles", "settle"),
     };
@@ -83,7 +84,8 @@ test("the agent adopts its workers, starts at once, and renews its roles after t
   const renewing = world.hold("leases.renewAll");
   world.lifecycle.start();
   expect(world.take()).toBe(
-    "events.begin leases.begin workers.start services.prune notify.begin grants.begin history.begin cluster.begin",
+    "events.begin leases.begin workers.start services.prune notify.begin grants.begin expiry.begin " +
+      "history.begin cluster.begin",
   );
   const release = await renewing;
   expect(world.take()).toBe("leases.renewAll fleet.begin");

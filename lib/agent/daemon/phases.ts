@@ -86,6 +86,7 @@ export function phasesOf(parts: AgentParts): Phases {
       { stop: () => images.close(), giveWay: () => images.close(), close: () => images.close() },
       { start: () => notify.begin() },
       { start: () => parts.grants.begin() },
+      { start: () => parts.expiry.begin() },
       parts.lend,
       parts.backup,
       // The history ends before the drain, whose effects are no faults.

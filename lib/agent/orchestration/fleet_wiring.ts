@@ -83,6 +83,7 @@ export class FleetWiring {
   readonly failover: FailoverWait;
   readonly artifacts: FleetArtifacts;
   readonly sealed: LocalSealedSettings;
+  readonly secrets: SecretsService;
   readonly sites: SitesService;
   readonly images: KeptImages;
   readonly scope: ClusterScope;
@@ -141,6 +142,7 @@ export class FleetWiring {
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, heldBack, log });
     const merger = new SecretMerger(fleet, this.editor, log);
+    this.secrets = new SecretsService(local, this);
     this.handlers = this.#createHandlers(deploys, merger);
 
     for (const part of [scaled, merger, leases, this.#monitor, this.images, this.adopter]) {
@@ -223,8 +225,8 @@ export class FleetWiring {
       new RollbackService(local, fleet, editor),
       this.#species,
       new AppsService(local, cluster, this),
-      new SecretsService(local, this),
-      new GeneratedSecretsService(local, this, new SecretsService(local, this)),
+      this.secrets,
+      new GeneratedSecretsService(local, this, this.secrets),
       new ImagesService(this.options.images, this.images, fleet),
       new PreviewService(local, node, this),
     ];

@@ -46,9 +46,10 @@ export class AccessService implements AccessApi {
   }
 
   async addGrant(grant: Grant): Promise<Admission | null> {
-    const { name, level, apps, stages } = grant;
+    const { name, level, apps, stages, dataFrom } = grant;
     const earlier = await this.options.grants.set(name, grant);
-    this.#note(`${name} may now ${[level === "admin" ? "do everything" : level, ...apps, ...stages].join(" ")}`);
+    const data = dataFrom === undefined ? "" : `, with the data of ${dataFrom}`;
+    this.#note(`${name} may now ${[level === "admin" ? "do everything" : level, ...apps, ...stages].join(" ")}${data}`);
     if (earlier === undefined) return null;
     const kept = new Set(earlier.key === grant.key && level !== "view" ? this.#admission(grant).services : []);
     return { grant: earlier, services: this.#admission(earlier).services.filter((service) => !kept.has(service)) };

@@ -133,7 +133,7 @@ function readVersion(name: string, payload: Uint8Array): Version | undefined {
   return Number.isSafeInteger(number) ? { number, grant, payload } : undefined;
 }
 
-function assertGrant({ name, key, level, apps, stages, until }: Grant): void {
+function assertGrant({ name, key, level, apps, stages, dataFrom, until }: Grant): void {
   const refuse = (why: string): never => {
     throw new CellError("INVALID_ARGUMENT", `granting access: ${why}`);
   };
@@ -145,6 +145,9 @@ function assertGrant({ name, key, level, apps, stages, until }: Grant): void {
     refuse("an admin may do everything, so give no --app or --stage");
   }
   if (level !== "admin" && apps.length === 0) refuse(`--can ${level} needs an application or a service: --app NAME`);
+  if (dataFrom !== undefined && (level !== "deploy" || stages.length === 0)) {
+    refuse("--data-from is for a key with --can deploy and --stage");
+  }
   for (const app of apps) assertServiceName(app);
   for (const stage of stages) assertStageName(stage.replaceAll("*", "x"));
 }

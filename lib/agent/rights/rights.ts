@@ -37,6 +37,14 @@ export class Rights implements Person {
       services.every((service) => stagedName(service, stage) === service && this.reaches(service));
   }
 
+  /** Whether the services of APP/STAGE may get production's data. A key for stages needs an admin's `dataFrom` for that. */
+  mayCopyProduction(stagedApp: string, services: readonly string[]): boolean {
+    const { stages, dataFrom } = this.grant;
+    const { stage } = identityIn(stagedApp, "");
+    return (stages.length === 0 || dataFrom === "production") && this.hasApp(stagedApp, services) &&
+      services.every((service) => this.describes(plainName(service, stage)));
+  }
+
   /** Whether the person may record `deployed`, and the services of an unfinished deploy, as an application's for good. */
   mayRecord(stagedApp: string, deployed: readonly string[]): boolean {
     return this.hasApp(stagedApp, deployed) &&

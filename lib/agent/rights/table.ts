@@ -8,6 +8,7 @@ import type {
   RequestLogLine,
   SecretHolder,
 } from "../../service/agent_api/mod.ts";
+import { coversStage } from "../../service/people/mod.ts";
 import { identityOfRelease, type Rights } from "./rights.ts";
 import type { Row, Table } from "./row.ts";
 
@@ -56,6 +57,11 @@ const APP_STEP = {
   ...DEPLOY,
   ...NO_ROLE,
   on: (_app: string, services: string[]) => services,
+};
+const PRODUCTION_DATA = {
+  ...DEPLOY,
+  on: (_app: string, services: string[], ..._: unknown[]) => services,
+  when: (rights: Rights, app: string, services: string[], ..._: unknown[]) => rights.mayCopyProduction(app, services),
 };
 const IMAGE = { ...DEPLOY, ...ANY, on: named };
 const LOG_LINES = {
@@ -167,6 +173,23 @@ const TABLE: Table = {
   deleteStageData: { ...DEPLOY_ONE, notes: () => "its data was deleted" },
   // All applications share a stage's name.
   dropStageSecrets: ADMIN_CHANGE,
+  // Whoever deploys into a stage has to know whether it is private.
+  stageTerms: { ...DEPLOY, ...ANY, shows: (all, { grant }) => all.filter(({ app }) => coversStage(grant, app.split("/")[1])) },
+  setStageTerms: { ...DEPLOY, when: (rights, { app }) => rights.hasApp(app) },
+  productionData: PRODUCTION_DATA, dataLogin: DEPLOY_ONE,
+  copyProductionData: {
+    ...PRODUCTION_DATA,
+    when: (rights, app, services) => rights.mayCopyProduction(app, services) && services.every((one) => rights.owns(one)),
+    notes: () => "a copy of production's data was requested",
+  },
+  patternSecrets: { ...DEPLOY, ...ANY, shows: (all, { grant }) => all.filter(({ app }) => grant.apps.includes(app)) },
+  // A key for stages owns no service of production, so it cannot choose the secrets of other people's stages.
+  setPatternSecrets: {
+    ...DEPLOY_ONE,
+    when: (rights, service, app) => rights.grant.stages.length === 0 && rights.owns(service) && rights.mayJoin(service, app),
+    notes: (_service, _app, pattern) => `its secrets for the stages ${pattern} were changed`,
+  },
+  providePatternSecrets: { ...CLAIM_ONE, ...NO_ROLE, when: (rights, service, app) => rights.hasApp(app, [service]) },
 
   // Secrets. No method returns a value.
   secrets: { ...DEPLOY_ONE, ...ANY }, setSecrets: { ...CLAIM_ONE, ...NO_ROLE },
@@ -188,7 +211,7 @@ const TABLE: Table = {
   exec: EXEC, execInside: EXEC, controlExec: DEPLOY,
   changeFormat: DEPLOY, pushData: DEPLOY_ONE, restoreData: DEPLOY_ONE, backupState: DEPLOY_ONE,
   pullDataAs: { ...DEPLOY_ONE, notes: () => "its data was downloaded" },
-  holdData: DEPLOY_ONE, listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
+  pullDataInSteps: ADMIN, holdData: DEPLOY_ONE, listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
   pullKey: { ...DEPLOY_ONE, notes: () => "the data of one of its keys was downloaded" },
   acceptUnrestored: { ...DEPLOY_ONE, notes: () => "it goes on without its restored data" },
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { answerWithin, DRAIN_GRACE_MS, MS } from "../../base/mod.ts";
-import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
+import { dataDirectory, EVENTS_FILE, PermitFile } from "../../host/home/mod.ts";
 import { setOutputHold } from "../../rpc/mod.ts";
 import type { EventParty, PublishOutcome, WriteCoverage } from "../../service/agent_api/mod.ts";
 import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
@@ -16,8 +16,6 @@ import { OutputGate } from "./output_gate.ts";
 import { WorkerDiskSync } from "./worker_disk_sync.ts";
 import { WriteConfirmer } from "./write_confirmer.ts";
 
-/** The file name of the event journal. It has no extension, so that an `exclude` of "*.db" does not match it. */
-const EVENTS_FILE = ".cell-events";
 /**
  * The time limit for deleting handled events from the journal when a worker shuts down. That only avoids redeliveries,
  * so an absent agent must not delay the shutdown.

@@ -10,7 +10,7 @@ import {
 } from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { appFolderAround, readApp, readAppName } from "../../project/app/mod.ts";
-import { type AgentClient, askNodes, serviceOwners } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes, serviceOwners, stageTermsOf } from "../../service/agent_client/mod.ts";
 import { deletePrefix, type StoreClient } from "../../store/client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { attribute, followRollout, removeKept } from "../rollout/mod.ts";
@@ -55,7 +55,9 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const { asked } = options;
   // Lock the applications, because a concurrent deploy would recreate their services.
   await using locks = new AsyncDisposableStack();
-  const apps = (await agent.appMembers()).map(({ app }) => app).filter((app) =>
+  // A limited key may not touch the terms of other applications.
+  const terms = asked !== undefined || !context.remote?.isLimited ? await stageTermsOf(agent, stage) : [];
+  const apps = [...await agent.appMembers(), ...terms].map(({ app }) => app).filter((app) =>
     asked === undefined ? app.endsWith(`/${stage}`) : app === `${asked.name}/${stage}`
   );
   for (const app of new Set(apps.sort())) locks.use(await lockApp(context, app));
@@ -88,6 +90,12 @@ export async function removeStage(context: Context, stage: string, options: Remo
     missed.push(...(await onEachNode(agent, [], drop)).missed);
   }
   const keys = isLast ? await deleteKeys(options, missed) : undefined;
+  // The terms outlast the services while any of their files remain, so that those expire, and keep a later stage private.
+  if (options.deleteData && missed.length === 0) {
+    for (const { app } of await stageTermsOf(agent, stage)) {
+      if (apps.includes(app)) await agent.setStageTerms({ app, data: "own", expiresAt: null });
+    }
+  }
   report(context, "stage-removal-incomplete", undefined, missed.map((what) => `${what}. Later, repeat this command`));
 
   const secrets = sum(answers.map((one) => one.secrets));

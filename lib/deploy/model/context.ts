@@ -27,6 +27,8 @@ export interface DeployContext extends Context {
   /** Whether a person would see a new backup key, and no log would keep it. */
   canShowKey(): boolean;
   openStore(): Promise<StoreClient>;
+  /** Connects to the node on which `cell exec` would run a command of the service. */
+  connectToServiceNode(service: string): Promise<AgentClient>;
   /** Returns the command line that runs a hidden command of this program. */
   selfCommand(name: string): string[];
   /** Writes the types of a source's dependencies from the registry, and installs them unless `isDeferred`. */

@@ -25,6 +25,11 @@ export interface DeployOptions extends ReleaseOptions, ClusterConfig {
   prune?: true;
   /** Allows changes that break only the application's own callers. */
   breaking?: true;
+  /** Gives a stage the data of production: as it is now, or as the backups have it for `at`. */
+  dataFrom?: "production";
+  at?: Date;
+  /** The milliseconds after which the nodes remove a stage with its data. */
+  expire?: number;
 }
 
 /** Where a change is made, and whether to wait for it. */

@@ -1,4 +1,4 @@
-import type { SecretReceiver } from "../../service/agent_api/mod.ts";
+import type { SecretReceiver, StageTerms } from "../../service/agent_api/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { PreviewedRelease } from "./release.ts";
 
@@ -15,6 +15,19 @@ export type Step =
     readonly made: string[];
     readonly receivers: SecretReceiver[];
   }
+  /** Gives the services of APP/STAGE the secrets that were set for patterns of stages. */
+  | { readonly kind: "provide-pattern-secrets"; readonly app: string; readonly services: readonly string[] }
+  | { readonly kind: "set-terms"; readonly terms: StageTerms }
+  | { readonly kind: "stop"; readonly services: readonly string[] }
+  /** Copies production's data to the `filled` services of APP/STAGE, and scrubs it. `waves` has all its services. */
+  | {
+    readonly kind: "fill-stage";
+    readonly app: string;
+    readonly filled: readonly string[];
+    readonly at: Date | undefined;
+    readonly waves: readonly (readonly PreviewedRelease[])[];
+  }
+  | { readonly kind: "start"; readonly waves: readonly (readonly string[])[] }
   /** Installs the services from the registry that the build has chosen. */
   | { readonly kind: "install-dependencies"; readonly path: string; readonly name: string }
   /** Creates the store, which `service` needs, unless the cluster has one. */

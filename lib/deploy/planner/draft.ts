@@ -6,6 +6,7 @@ import type { AppMember, KeptService, ServiceImports } from "../../service/agent
 import type { AppScope } from "../app/mod.ts";
 import type { DeployOptions, PreviewedRelease, Release, Target } from "../model/mod.ts";
 import { InheritedGuards } from "../packages/mod.ts";
+import type { StageFacts } from "../stage_data/mod.ts";
 
 /** A deploy of one release to its target, or all services of an application. */
 export type Subject = { readonly release: Release; readonly target: Target } | { readonly scope: AppScope };
@@ -38,6 +39,8 @@ export interface Draft {
   readonly scope: AppScope | undefined;
   /** The application whose folder has the sources, also for a single service. */
   readonly owner: AppNames | undefined;
+  /** Undefined in production. */
+  readonly stage: StageFacts | undefined;
   readonly guards: InheritedGuards;
   /** Empty before the build, like `schemas`. */
   readonly packages: readonly BuiltPackage[];

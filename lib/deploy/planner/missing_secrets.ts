@@ -16,6 +16,7 @@ export async function checkSecrets({ agent, remote }: Context, draft: Draft): Pr
   const commands = (await Promise.all(services.map(async ({ service, config }) => {
     const needed = new Set(config.secrets).difference(new Set(Object.keys({ ...config.env, ...env })));
     for (const name of draft.owner?.generatedSecrets ?? []) needed.delete(name);
+    for (const name of draft.stage?.patternSecrets.get(service) ?? []) needed.delete(name);
     if (needed.size === 0) return [];
     for (const { name } of await agent.secrets(service)) needed.delete(name);
     const isNew = needed.size > 0 && await agent.kept(service) === null;
@@ -46,6 +47,7 @@ export async function checkPasswords(context: Context, draft: Draft): Promise<vo
     const name = programSettings(config).http?.password;
     if (name === undefined || config.secrets?.includes(name)) continue;
     if ({ ...config.env, ...draft.options.variables }[name]) continue;
+    if (draft.stage?.patternSecrets.get(service)?.includes(name)) continue;
     if ((await context.agent.secrets(service)).some((secret) => secret.name === name)) continue;
     const command = settingCommand(draft, service, name, false);
     report(context, "password-missing", service, `${service} is closed until its password is set: ${command}`);

@@ -1,4 +1,5 @@
-import { prefixedName } from "../../base/mod.ts";
+import { plainName, prefixedName } from "../../base/mod.ts";
+import { serviceIdentity } from "../../package/mod.ts";
 import { appFolderAround } from "../../project/app/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import {
@@ -19,7 +20,8 @@ import { previewRelease, withGivenFlags } from "../targets/mod.ts";
 import { runChecks } from "./checks.ts";
 import type { AppOverview, Draft, PlannedService, Subject } from "./draft.ts";
 import { previewApp, reportOrder } from "./preview_app.ts";
-import { releasesIn, stepsOf } from "./steps.ts";
+import { releasesIn, startOrder, stepsOf } from "./steps.ts";
+import { planStage, readStage } from "../stage_data/mod.ts";
 import { generatedSecretsOf, planSecrets } from "../secrets/mod.ts";
 
 /** The steps of a deploy. An application's plan holds its lock, so that it stays valid until it is disposed. */
@@ -32,7 +34,7 @@ export interface Plan extends AsyncDisposable {
   readonly beganAtMs: number;
   /** Undefined for a single service. */
   readonly app: AppOverview | undefined;
-  /** Undefined for a single service without generated secrets, and in a dry run. */
+  /** Undefined for a single service without generated secrets or terms of a stage, and in a dry run. */
   readonly lock: AppLock | undefined;
 }
 
@@ -50,13 +52,19 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
       return caller.emit(event);
     },
   };
-  const { scope, releases, target } = await partsOf(context, subject);
+  const { scope, releases: asked, target } = await partsOf(context, subject);
+  const stageName = (scope ?? asked[0])?.stage?.name;
+  const stage = await readStage(context, () => scope?.names.name ?? appOf(asked[0]!), stageName, options);
+  const releases = stage?.isPrivate
+    ? asked.map((one) => ({ ...one, stage: { ...one.stage!, isPrivate: true } }))
+    : asked;
   const guards = new InheritedGuards(context);
   const read: Draft = {
     options,
     target,
     scope,
     owner: scope?.names ?? releases[0]?.app,
+    stage,
     guards,
     packages: [],
     schemas: new Map(),
@@ -70,19 +78,26 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
 
   await using held = new AsyncDisposableStack();
   const generating = generatingApp(built);
-  const locked = scope ?? generating;
+  const locked = scope ?? generating ?? (options.dataFrom || options.expire ? stage : undefined);
   const lock = locked && !options.dryRun ? held.use(await lockApp(context, locked.app)) : undefined;
   await runChecks(context, "locked", built);
 
   const previewed = await preview(context, built, releases);
   await runChecks(context, "previewed", previewed);
 
-  const steps = stepsOf(previewed, generating ? await planSecrets(context, generating, built.packages, options) : []);
+  const ofStage = stage && await planStage(context, stage, startOrder(previewed), options);
+  const ofSecrets = generating ? await planSecrets(context, generating, built.packages, options) : [];
+  const steps = stepsOf(previewed, ofSecrets, ofStage);
   await summarize(context, previewed, steps);
   const { services, app } = previewed;
   const owned = held.move();
   const release = (): Promise<void> => owned.disposeAsync();
   return { steps, findings, services, options, beganAtMs, app, lock, [Symbol.asyncDispose]: release };
+}
+
+/** The application of a single release. A service outside of all applications is its own. */
+function appOf({ app, source, name, stage }: Release): string {
+  return app?.name ?? plainName(serviceIdentity(String(source), name).name, stage?.name);
 }
 
 /** Returns the application, also around a single service, if a service of this deploy lists a generated secret. */

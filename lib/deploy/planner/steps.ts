@@ -1,13 +1,15 @@
 import { dataSettings, programSettings } from "../../package/mod.ts";
+import { planDeploy } from "../../project/app/mod.ts";
 import { shownPath } from "../app/mod.ts";
 import type { DeployOptions, PreviewedRelease, Step } from "../model/mod.ts";
+import type { StageSteps } from "../stage_data/mod.ts";
 import type { Draft, PlannedService } from "./draft.ts";
 
 /** Returns the steps of a deploy that has passed its checks. */
-export function stepsOf(draft: Draft, secretSteps: readonly Step[]): Step[] {
-  const { app, services } = draft;
-  const named = (name: string): PlannedService => services.find(({ built }) => built.service === name)!;
-  const waves = app?.order.steps.map((names) => names.map(named)) ?? [services];
+export function stepsOf(draft: Draft, secretSteps: readonly Step[], ofStage: StageSteps | undefined): Step[] {
+  const { app, services, options } = draft;
+  const waves = wavesOf(draft, app?.order.steps);
+  const stopped = (one: PlannedService): PlannedService => ({ ...one, request: { ...one.request, isStopped: true } });
   const images = services.filter(({ built }) => programSettings(built.config).image);
   return [
     // An unchanged service is included, so that a deploy brings back a local image that the nodes have lost.
@@ -16,10 +18,24 @@ export function stepsOf(draft: Draft, secretSteps: readonly Step[]): Step[] {
     // An application founds the store first, or else two services of one wave would both found it.
     ...app === undefined ? [] : storeSteps(waves.flat()),
     ...waves.flat().flatMap((service) => preparingSteps(service, draft.options)),
+    ...ofStage?.opening ?? [],
     ...secretSteps,
-    ...waves.map((releases, wave): Step => ({ kind: "release", wave, releases })),
+    ...waves.map((all, wave): Step => ({ kind: "release", wave, releases: options.dataFrom ? all.map(stopped) : all })),
+    ...ofStage?.filling ?? [],
     ...closingSteps(draft),
+    ...ofStage?.closing ?? [],
   ];
+}
+
+/** Returns all services of a deploy, also the unchanged ones, in the order in which they start. */
+export function startOrder(draft: Draft): (readonly PlannedService[])[] {
+  const { links } = draft.app ?? {};
+  return wavesOf(draft, links && planDeploy(links, new Set(links.map(({ name }) => name)), []).steps);
+}
+
+function wavesOf({ services }: Draft, order: readonly string[][] | undefined): (readonly PlannedService[])[] {
+  const named = (name: string): PlannedService => services.find(({ built }) => built.service === name)!;
+  return order?.map((names) => names.map(named)) ?? [services];
 }
 
 /** Returns the releases that the steps roll out, in their order. */

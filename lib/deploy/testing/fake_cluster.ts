@@ -62,6 +62,7 @@ export class FakeCluster implements AsyncDisposable {
     storeRole: () => ({ name: STORE }) as RoleEntry,
     canShowKey: () => true,
     openStore: () => Promise.reject(new CellError("NOT_FOUND", "no store")),
+    connectToServiceNode: () => Promise.reject(new CellError("NOT_FOUND", "no node runs commands")),
     selfCommand: () => [],
     provideDependencies: () => Promise.resolve(),
   };

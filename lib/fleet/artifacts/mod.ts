@@ -39,6 +39,6 @@ export { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 export { homePackageStore } from "./home_package_store.ts";
 export { decrypt, encrypt } from "./cipher.ts";
 export { SEAL_KEY_FILE, SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
-export { openSettingsIn, type SettingsChange, type Variables } from "./sealed_settings.ts";
+export { openSettingsIn, SECRETS_BYTES_MAX, type SettingsChange, type Variables } from "./sealed_settings.ts";
 export type { ArtifactSet, ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";
 export { WITHHELD_KEY_MARK } from "./withheld_key.ts";

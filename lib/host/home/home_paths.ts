@@ -116,6 +116,8 @@ export const HERE_SUFFIX = ".here";
 export const KEYS_FOLDER = ".cell-keys";
 /** The SQLite file, in a data folder, with the runs of workflows. */
 export const RUNS_FILE = ".cell-runs";
+/** The event journal in a service's data. It has no extension, so that an `exclude` of "*.db" does not match it. */
+export const EVENTS_FILE = ".cell-events";
 /** The file in a data folder that holds the id of this node's copy. It disappears if the folder is deleted. */
 export const COPY_ID_FILE = `.copy${HERE_SUFFIX}`;
 

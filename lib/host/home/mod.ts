@@ -66,6 +66,7 @@ export {
   dhtKeyFile,
   droppedHostsFile,
   errorPageFile,
+  EVENTS_FILE,
   eventsFolder,
   existingRunDirectory,
   HERE_SUFFIX,

@@ -209,6 +209,12 @@ export const CELL_KEYS = {
       default: 600 * SECOND,
       doc: "How long `before_release` may take.",
     }),
+    scrub: cellKey("cell.scrub", "0.5.0", COMMAND, {
+      example: '["./scrub.ts"]',
+      insteadOfUpgrade: "remove `scrub` from cell.toml",
+      doc:
+        "A command that [scrubs production's data](../operating/previews.md#scrubbing) in a stage, before it starts.",
+    }),
     disposable: cellKey("cell.disposable", "0.5.0", PATTERNS, {
       default: [],
       example: '["tmp/", "logs/"]',

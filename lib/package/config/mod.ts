@@ -19,7 +19,7 @@ export {
   withStaticRoot,
 } from "./program_settings.ts";
 export { withDefaultSandbox, withProtections } from "./protections.ts";
-export { beforeReleaseOf, openingTimeMs, releaseSettings, scriptOf } from "./release_settings.ts";
+export { beforeReleaseOf, type Hook, hooksOf, openingTimeMs, releaseSettings, scriptOf } from "./release_settings.ts";
 export * from "./service_config.ts";
 export { settingTexts, type SettingValues } from "./setting_texts.ts";
 export { networkMembers, withPeers } from "./shared_network.ts";

@@ -56,6 +56,20 @@ export function beforeReleaseOf(written: { readonly settings?: WrittenSettings }
   return command && { command, script: hasImage ? undefined : scriptOf(command), timeoutMs };
 }
 
+/** A command that runs beside a release's instances, and whose files the package needs. */
+export interface Hook extends Pick<BeforeRelease, "command" | "script"> {
+  readonly key: "before_release" | "scrub";
+}
+
+/** The hooks of a manifest or a configuration, in the order in which a stage with production's data runs them. */
+export function hooksOf(written: { readonly settings?: WrittenSettings }): Hook[] {
+  const { beforeRelease, scrub } = releaseSettings(written);
+  const hasImage = imageSettings(written.settings) !== undefined;
+  return ([["before_release", beforeRelease], ["scrub", scrub]] as const).flatMap(([key, command]) =>
+    command === undefined ? [] : [{ key, command, script: hasImage ? undefined : scriptOf(command) }]
+  );
+}
+
 /** A command's first word, if it is a relative path of a TypeScript or JavaScript file. */
 export function scriptOf([word = ""]: readonly string[]): string | undefined {
   return /^[^/{].*\.(?:[cm]?[jt]s|[jt]sx)$/.test(word) ? word : undefined;

@@ -25,6 +25,8 @@ type Written = { readonly settings?: WrittenSettings };
 export interface BuildStage extends Stage {
   /** The matching tables `[stage.STAGE.SERVICE]`, merged. Their keys replace those below the service's `[cell]`. */
   readonly overrides?: TomlTable | undefined;
+  /** Whether it has production's data. A site without a `password` or an `allow_from` then admits no visitor. */
+  readonly isPrivate?: boolean;
 }
 
 /** The name of a service that is built for a stage. Throws INVALID_ARGUMENT if the stage cannot have that service. */
@@ -44,7 +46,7 @@ export function stagedServiceName(service: string, stage: Stage): string {
  * destination, the machine's writable paths and devices, `sandbox = "off"`, or `public`. Throws INVALID_ARGUMENT if the overrides name a host,
  * port or destination of production.
  */
-export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
+export function applyStage(reader: KeyReader, { name, overrides = {}, isPrivate }: BuildStage): void {
   const ports = (): PortTable => reader.read(CELL_KEYS.program).ports ?? {};
   const claims = (): string[] =>
     [...claimedHosts(reader.read(CELL_KEYS.http)), ...[reader.read(CELL_KEYS.data).backup ?? []].flat()]
@@ -66,6 +68,11 @@ export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildSta
   const mounts = reader.table("cell", "mounts") ?? {};
   for (const [target, source] of Object.entries(mounts)) if (hostMountOf(String(source))) delete mounts[target];
   mergeOverrides(reader.table()!, { cell: overrides });
+  const http = reader.table("cell", "http");
+  if (isPrivate && http !== undefined && http["password"] === undefined) {
+    // Behind a tunnel, every visitor of a host has a loopback address. No tunnel leads to NAME.localhost.
+    http["allow_from"] ??= [http["hosts"] ?? []].flat().length === 0 ? ["127.0.0.1", "::1"] : [];
+  }
   const taken = claims().find((claim) => ofProduction.includes(claim));
   if (taken === undefined) return;
   throw new CellError("INVALID_ARGUMENT", `[stage.${name}]: ${taken} belongs to production. Give the stage its own`);

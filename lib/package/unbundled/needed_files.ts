@@ -25,12 +25,12 @@ import {
   packageInSpecifier,
 } from "./npm_packages.ts";
 import { type Reference, referenceReader, type Requirement } from "./file_references.ts";
-import { programSettings } from "../config/mod.ts";
+import { type Hook, hooksOf, programSettings } from "../config/mod.ts";
 import { listStaticFolder } from "./folder_files.ts";
 import { isJournal } from "./database_files.ts";
 import { DeclaredPaths } from "./declared_paths.ts";
 import { TreeContent } from "./tree_layout.ts";
-import { beforeReleaseFiles } from "./before_release_files.ts";
+import { hookFiles } from "./hook_files.ts";
 
 /** The extensions that an import without one may resolve to. */
 const IMPORTABLE = "{ts,tsx,mts,cts,js,jsx,mjs,cjs,json}";
@@ -99,7 +99,7 @@ export class NeededFiles {
     this.#addConfigured(files);
     this.#addStatic();
     for (const file of this.declared.files()) if (!this.#isExcluded(file)) this.content.add(file);
-    await this.#addBeforeRelease();
+    for (const hook of hooksOf(this.request.config)) await this.#addHook(hook);
     for (const name of external) this.#addExternal(name);
     for (let followed = 0; followed < this.#scripts.size;) {
       const entries = [...this.#scripts].slice(followed);
@@ -343,8 +343,8 @@ export class NeededFiles {
     }
   }
 
-  async #addBeforeRelease(): Promise<void> {
-    const { script, others } = beforeReleaseFiles(this.request.configFolder, this.request.config);
+  async #addHook(hook: Hook): Promise<void> {
+    const { script, others } = hookFiles(this.request.configFolder, hook);
     if (script !== undefined) await this.#visit(await this.#graphOf([this.addFile(script)], isInstalled));
     for (const path of others) {
       this.#addByPath(path);

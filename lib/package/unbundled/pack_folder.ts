@@ -3,16 +3,19 @@ import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
 import {
   beforeReleaseOf,
+  CELL_KEYS,
   CONFIG_FILE,
   configFile,
   hasBuildListOrSource,
+  hooksOf,
   programSettings,
+  releaseSettings,
   type ServiceConfig,
 } from "../config/mod.ts";
 import { platformsOf, type TreeManifest } from "../format/mod.ts";
 import type { PackedCode } from "./packed_code.ts";
 import { nativeExcerpt, sourceFile } from "../store/mod.ts";
-import { beforeReleaseFiles } from "./before_release_files.ts";
+import { hookFiles } from "./hook_files.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { databaseWarnings, type DataPaths, dataPaths } from "./data_paths.ts";
 import { DeclaredPaths, SEEDS_FOLDER } from "./declared_paths.ts";
@@ -55,7 +58,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     throw new CellError("INVALID_ARGUMENT", "[cell] writable: a static site has no code that writes. Set command");
   }
   const declared = new DeclaredPaths(folder, config.writable);
-  const content = await beforeReleaseContent(folder, config);
+  const content = await hooksContent(folder, config);
   const warnings: string[] = [];
   for (const file of [...[own, served, ...built].flatMap(({ files }) => files), ...configuredFiles(folder, patterns)]) {
     if (!isExcluded(file)) content.add(file);
@@ -163,15 +166,24 @@ function unpackedTarget(folder: string, link: string): string {
   return `nothing that is packed. ${packingAdvice(folder, link)}`;
 }
 
-/** The files that `before_release` names, with the imports of its script. */
-async function beforeReleaseContent(folder: string, config: ServiceConfig): Promise<TreeContent> {
-  const { script, others } = beforeReleaseFiles(folder, config);
-  const needed = script === undefined
-    ? undefined
-    : new NeededFiles({ file: script, config: {}, configFolder: folder, options: {}, trialCommand: undefined });
+/** The files that the hooks name, with the imports of their scripts. */
+async function hooksContent(folder: string, config: ServiceConfig): Promise<TreeContent> {
+  const files = hooksOf(config).map((hook) => hookFiles(folder, hook));
+  const scripts = files.flatMap(({ script }) => script ?? []);
+  const [file] = scripts;
+  // The search begins at one script, and follows the hooks of its configuration to the other.
+  const needed = file === undefined ? undefined : new NeededFiles({
+    file,
+    config: scripts.length > 1
+      ? { settings: { [CELL_KEYS.settings.scrub.path]: [...releaseSettings(config).scrub!] } }
+      : {},
+    configFolder: folder,
+    options: {},
+    trialCommand: undefined,
+  });
   await needed?.find();
   const content = needed?.content ?? new TreeContent();
-  for (const file of [script ?? [], others].flat()) content.add(file);
+  for (const path of [...scripts, ...files.flatMap(({ others }) => others)]) content.add(path);
   return content;
 }
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
 import { isInstalled } from "../bundler/mod.ts";
-import { beforeReleaseOf, configFile, needsProgramFormat, programSettings } from "../config/mod.ts";
+import { configFile, hooksOf, needsProgramFormat, programSettings } from "../config/mod.ts";
 import { ownPlatform, platformsOf, runsOn, type TreeManifest, withPaths } from "../format/mod.ts";
 import {
   atOnce,
@@ -47,7 +47,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   const trials = trialsOf(needed);
   const loaded = trials === undefined ? [] : await tryInPlace(needed, trials);
   assertSize(needed.content, request.configFolder);
-  const hasFolder = needsProgramFormat(request.config) || beforeReleaseOf(request.config) !== undefined ||
+  const hasFolder = needsProgramFormat(request.config) || hooksOf(request.config).length > 0 ||
     Boolean(request.config.writable?.length);
   const layout = new TreeLayout(needed.content, needed.entry, hasFolder ? [configFile(request.configFolder)] : []);
   const nameOf = (path: string): string =>

@@ -1,4 +1,4 @@
-import { assertStageName, CellError, didYouMean, orThrow, toCellError } from "../../base/mod.ts";
+import { assertStagePattern, CellError, didYouMean, matchesStage, orThrow, toCellError } from "../../base/mod.ts";
 import { isTable, type KeyReader, rowsOf } from "../../host/toml/mod.ts";
 import { CELL_KEYS, mergeOverrides } from "../../package/mod.ts";
 import { parseHosts } from "../../service/http_settings/mod.ts";
@@ -58,7 +58,7 @@ export function readStageTables(
  * pattern over a shorter one.
  */
 export function overridesOf(stages: StageTables, stage: string, service: string): ServiceOverrides {
-  const patterns = Object.keys(stages).filter((key) => key.includes("*") && new Bun.Glob(key).match(stage));
+  const patterns = Object.keys(stages).filter((key) => key.includes("*") && matchesStage(key, stage));
   const merged = {};
   for (const key of [...patterns.sort((a, b) => a.length - b.length), stage]) {
     if (Object.hasOwn(stages, key)) mergeOverrides(merged, stages[key]![service] ?? {});
@@ -83,12 +83,6 @@ function fillInStage({ http }: ServiceOverrides, stage: string): void {
   for (const key of HOST_KEYS.filter((key) => key in http)) http[key] = [http[key]].flat().map(filled);
   const { headers } = http;
   if (isTable(headers)) { for (const [name, value] of Object.entries(headers)) headers[name] = filled(value); }
-}
-
-function assertStagePattern(pattern: string): void {
-  if (!pattern.includes("*")) return assertStageName(pattern);
-  if (/^(?!-|.*--|.*-$)[a-z0-9-]*\*[a-z0-9-]*$/.test(pattern)) return;
-  throw new CellError("INVALID_ARGUMENT", 'a pattern is the name of a stage with one * in it, such as "pr-*"');
 }
 
 function checkOverrides(reader: KeyReader, keys: string[]): void {

@@ -13,6 +13,8 @@ export interface Grant {
   apps: string[];
   /** The stages for which it holds, where `*` stands for any text. Empty for production and all stages. */
   stages: string[];
+  /** Set if those stages may get the data of production. */
+  dataFrom?: "production";
   /** When the grant ends; null for never. */
   until: Date | null;
 }

@@ -32,6 +32,7 @@ import type { ScalingApi } from "./scaling_api.ts";
 import type { GeneratedSecretsApi } from "./generated_secrets_api.ts";
 import type { SecretsApi } from "./secrets_api.ts";
 import type { SpeciesApi } from "./species_api.ts";
+import type { StagesApi } from "./stages_api.ts";
 import type { SitesApi } from "./sites_api.ts";
 
 /** The methods of the service `nucleus`. Each signature ends with its tags, which `mod.ts` explains. */
@@ -48,6 +49,7 @@ export type AgentMethods =
   & FleetApi
   & SpeciesApi
   & AppsApi
+  & StagesApi
   & PreviewApi
   & SecretsApi
   & GeneratedSecretsApi

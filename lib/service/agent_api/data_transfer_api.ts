@@ -8,6 +8,17 @@ export interface DataFrame {
   mark: { timeMs: number; checksum: string } | null;
 }
 
+/**
+ * A step of `pullDataInSteps`.
+ * - "read": sends the changes since the last step.
+ * - "hold": holds the outputs that follow the service's new writes, for a fraction of a second, and reads the changes.
+ * - "release": ends the hold, and sends those changes.
+ */
+export type PullStep = "read" | "hold" | "release";
+
+/** An item of `pullDataInSteps`. Each step ends with "done". `wasHeld` says that a hold has lasted until its release. */
+export type PullItem = { kind: "frame"; frame: DataFrame } | { kind: "done"; wasHeld: boolean };
+
 /** The state of a service's data backup, as seen by the node that owns the data. */
 export interface BackupStatus {
   place: string;
@@ -66,6 +77,9 @@ export interface DataTransferApi {
   changeFormat(): Promise<number>; // @remote @idempotent
   /** The data as it is now, or as the backup has it for a time, for a caller that reads changes up to `format`. */
   pullDataAs(service: string, format: number, at?: Date): AsyncGenerator<DataFrame, void, void>; // @remote
+  /** The data as it is now, in batches whose moments the caller chooses. Throws if a file cannot be copied. */
+  pullDataInSteps(service: string, steps: AsyncIterable<PullStep>): AsyncGenerator<PullItem, void, void>; // @remote
+  /** Replaces the data. A stage's service gets none of the runs and events that are in it. */
   pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void>; // @remote
   /** Restores the data from the backup as of `at`, or else to its newest state. */
   restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void>; // @remote

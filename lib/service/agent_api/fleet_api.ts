@@ -31,6 +31,8 @@ export interface KeepRequest extends ScaledDeployRequest {
   replaceAfterMs?: number | null;
   /** Allows `where` conditions that move the service off a node although its files stay behind there. */
   leaveData?: boolean;
+  /** Leaves the service stopped. The release starts, and runs its `before_release`, at the next restart. */
+  isStopped?: boolean;
   /**
    * Services of the same application whose HTTP host names this release may also claim. It gets those requests once the
    * other services give the names up.

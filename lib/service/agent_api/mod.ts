@@ -65,6 +65,7 @@ export * from "./release_variables.ts";
 export type * from "./generated_secrets_api.ts";
 export type * from "./secrets_api.ts";
 export type * from "./sites_api.ts";
+export type * from "./stages_api.ts";
 export type * from "./upgrade_api.ts";
 export { STOPPED_NOTE } from "./stopped_scaling_note.ts";
 export type * from "./open_call_api.ts";

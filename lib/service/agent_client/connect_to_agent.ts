@@ -27,6 +27,7 @@ const TRANSFERS_PACKAGES: readonly (keyof AgentMethods)[] = [
   "restoreAppMember",
   "serviceImports",
   "setSecrets",
+  "providePatternSecrets",
 ];
 
 /** The methods that may hash a package, which takes minutes for the largest one on a board. */

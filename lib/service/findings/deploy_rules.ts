@@ -97,6 +97,12 @@ export const DEPLOY_RULES = {
   "store-unavailable": warning("Repair the store: `cell consensus status` says how."),
 
   // Stages
+  "stage-data": note("Use `cell logs --stage` to follow the stage."),
+  "stage-data-replaced": question("Choose a new stage to keep this one's data."),
+  "stage-expires": note("Deploy with another `--expire` to move the end."),
+  "stage-lacks-data": warning("Give the stage one node's files with `cell data push`."),
+  "stage-removed": warning("Correct the cause, and deploy again with `--data-from`."),
+  "stage-unscrubbed": note("Name a command in `[cell] scrub` if the data has personal details."),
   "stage-finds-files": warning("Remove the stage with `--delete-data` first to start it empty."),
   "stage-writes-outside": warning("Give the stage other paths to write than production has."),
 

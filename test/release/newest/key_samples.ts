@@ -61,6 +61,7 @@ export const KEY_SAMPLES: Readonly<Record<string, readonly [value: string, compa
   "cell.after": ['["migrate"]', IMAGE],
   "cell.http.port": ["80", IMAGE],
   "cell.tcp.port": ["5432", IMAGE],
+  "cell.scrub": ['["true"]'],
   "cell.disposable": ['["tmp/"]'],
   "cell.data.copies": ["1"],
   "cell.data.stay_up": ["true"],
