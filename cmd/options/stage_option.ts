@@ -16,7 +16,7 @@ const STAGED_COMMANDS: readonly string[] = [
  * an agent cannot inherit it.
  */
 export function withStageOption(name: string, command: AnyCommand): AnyCommand {
-  if (STAGED_COMMANDS.includes(name)) return addStageOption(command);
+  if (STAGED_COMMANDS.includes(name)) return addStageOption(command, name === "secret");
   const action = command.commands.find((one) => STAGED_COMMANDS.includes(`${name} ${one.name()}`));
   if (action === undefined) {
     delete process.env[STAGE_VARIABLE];
@@ -28,8 +28,8 @@ export function withStageOption(name: string, command: AnyCommand): AnyCommand {
   });
 }
 
-function addStageOption(command: AnyCommand): AnyCommand {
-  const [help, parse] = command.name() === "secret"
+function addStageOption(command: AnyCommand, takesPattern = false): AnyCommand {
+  const [help, parse] = takesPattern
     ? ["in this stage, or all like 'pr-*'; or $CELL_STAGE", enterStageOrPattern]
     : ["in this stage, or $CELL_STAGE", enterStage];
   for (const one of [command, ...command.commands]) {

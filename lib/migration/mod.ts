@@ -43,7 +43,7 @@
  *
  * **All other formats have had one version.** Each file has its number.
  * - The cluster: `cluster.json`, `coordinate.json`, the roots, `exactly-one.json`, `lease.json`, `fleet.records` and its
- *   extensions, sealed secrets.
+ *   extensions, sealed secrets. Those for patterns of stages have their number in their owner's name (`agent/stages`).
  * - The store: its log, commands and snapshots.
  * - Data: a copy's state, journal and log of sent positions, the backup's lag, hung disks, `restored-data.json`.
  * - Workflows: the journal `.cell-runs` in a service's data folder.

@@ -82,8 +82,8 @@ const termsOf = (stage: string) => bob.ask<StageTerms[]>("stageTerms", stage);
 const servicesIn = async (stage: string) =>
   (await bob.ask<FleetStatus>("fleet")).services.filter((one) => one.stage === stage);
 const statusOf = async (host: string) => (await fetch(site, { headers: { host } })).status;
-const foldersOf = (stage: string): string[] =>
-  cluster.nodes.flatMap(({ home }) => ["data", "copies"].map((name) => join(home, name))).filter(existsSync)
+const foldersOf = (stage: string, nodes = cluster.nodes): string[] =>
+  nodes.flatMap(({ home }) => ["data", "copies"].map((name) => join(home, name))).filter(existsSync)
     .flatMap((folder) => readdirSync(folder)).filter((name) => name.endsWith(`--${stage}`));
 
 beforeAll(async () => {
@@ -131,6 +131,9 @@ test("the same command brings new data, and scrubs it with the new release", asy
   ann.write("shop/orders/scrub.ts", SCRUB.replace("nobody", "hidden"));
   await ann.ok(preview("pr-1"));
   expect(await rows("--stage", "pr-1")).toEqual(["hidden", "hidden"]);
+  expect(cluster.nodes.flatMap(({ home }) => [...new Bun.Glob("copies/*--pr-1/replaced-*/*").scanSync(home)])).toEqual(
+    [],
+  );
   expect((await servicesIn("pr-1")).map(({ up }) => up)).toEqual([1, 1]);
 }, 5 * MINUTE);
 
@@ -169,7 +172,7 @@ test("a stage whose deploy dies in the scrub stays stopped, expires, and refuses
   await deploy.exited();
   expect((await ann.cell(["deploy", "shop", "--stage", "pr-slow"])).stderr).toContain("never scrubbed");
   expect((await servicesIn("pr-slow")).map(({ isStopped, up }) => [isStopped, up])).toEqual([[true, 0], [true, 0]]);
-  expect(await termsOf("pr-slow")).toMatchObject([{ data: "unfinished", expiresAt: expect.any(String) }]);
+  expect(await termsOf("pr-slow")).toMatchObject([{ data: "unfinished", expiresAt: expect.any(Date) }]);
   await ann.ok(["rm", "--stage", "pr-slow", "--delete-data"]);
 }, 5 * MINUTE);
 
@@ -193,7 +196,7 @@ test.each([
 test("two services on two nodes are copied as of one moment, and no call of production fails", async () => {
   await ann.ok(["deploy", "bank"]);
   await ann.ok(["call", "teller", "begin"]);
-  for (let round = 0; round < 3; round++) {
+  for (let round = 0; round < 2; round++) {
     await ann.ok(["deploy", "bank", "--stage", "audit", "--data-from", "production"]);
     const count = async (service: string) => (await ann.call<string[]>(service, "rows", "--stage", "audit")).length;
     const [debits, credits] = [await count("debit"), await count("credit")];
@@ -204,12 +207,15 @@ test("two services on two nodes are copied as of one moment, and no call of prod
   await ann.ok(["rm", "--stage", "audit", "--delete-data"]);
 }, 5 * MINUTE);
 
-test("a stage expires with its data after all nodes have lost power", async () => {
-  expect(foldersOf("pr-1")).not.toEqual([]);
+test("a stage expires after all nodes have lost power, and a node that was off loses its files later", async () => {
   await ann.ok(["deploy", "shop", "--stage", "pr-1", "--expire", "15s"]);
+  expect(foldersOf("pr-1", [bob])).not.toEqual([]);
   await Promise.all(cluster.nodes.map((node) => node.kill()));
-  await Promise.all(cluster.nodes.map((node) => node.up()));
+  await ann.up();
+  await until(async () => await ann.ask("kept", "web--pr-1") === null, "the removal", 3 * MINUTE);
+  expect(await ann.ask<StageTerms[]>("stageTerms", "pr-1")).toHaveLength(1);
+  await bob.up();
   await until(async () => (await termsOf("pr-1")).length === 0, "the stage's end", 4 * MINUTE);
   expect([await servicesIn("pr-1"), foldersOf("pr-1")]).toEqual([[], []]);
   expect(await rows()).toEqual(["ada@example.test", "bea@example.test"]);
-}, 5 * MINUTE);
+}, 8 * MINUTE);

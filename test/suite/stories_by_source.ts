@@ -82,6 +82,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/cluster/vivaldi",
   ],
   "lib/agent/copies": ["test/data", "test/cluster_backup"],
+  "lib/agent/stages": ["test/stages"],
   "lib/agent/orchestration": ["test/app", "test/cluster/fleet", "test/stages"],
   "lib/agent/history": ["test/home_stage/night"],
   "lib/agent/images": ["test/images"],

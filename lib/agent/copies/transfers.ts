@@ -196,14 +196,26 @@ export class Transfers implements DataTransferApi {
   async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
     this.assertMayWrite(service);
     const volumes = imageVolumesOf(this.options.local, service) ?? [];
-    const isStaged = this.options.fleet().plan(service)?.size.isStaged === true;
     const prepare = (staged: string): void => {
       assertFillsVolume(staged, volumes);
-      if (isStaged) removePendingWork(staged);
+      if (this.#isStaged(service)) removePendingWork(staged);
     };
     const signal = currentCall()?.signal;
     yield await this.#replace(service, frames, signal, prepare);
     await this.#untilStarted(service, signal);
+  }
+
+  async *refillStageData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
+    if (!this.#isStaged(service)) throw new CellError("FAILED_PRECONDITION", `${service} belongs to no stage`);
+    for await (const outcome of this.pushData(service, frames)) {
+      // CI refills a preview at each push, and a kept copy of each would fill the disk.
+      if (outcome.replaced !== null) await removeTree(outcome.replaced);
+      yield { ...outcome, replaced: null };
+    }
+  }
+
+  #isStaged(service: string): boolean {
+    return this.options.fleet().plan(service)?.size.isStaged === true;
   }
 
   async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {

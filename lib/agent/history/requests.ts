@@ -47,6 +47,8 @@ const DESCRIBERS: Describers = {
       const answer = answers.find((one) => one.service === service) ?? null;
       return secretsChanged(answer, service, lacks.map((name) => ({ name, value: "" })));
     }),
+  providePatternSecrets: (answer, service) =>
+    answer ? changed(service, "it got the secrets of a pattern of stages") : [],
   scale: (_, service, replicas) => changed(service, `scaled to ${replicas}`),
   stop: (_, service) => changed(service, "stopped on request"),
   restart: (_, service) => changed(service, "restarted on request"),
@@ -65,6 +67,7 @@ const STREAM_DESCRIBERS: Describers = {
   restoreData: ({ time }, service) => changed(service, `its data was restored to ${time.toISOString()}`),
   restoreKey: ({ time }, service) => changed(service, `one of its keys was restored to ${time.toISOString()}`),
   deleteKey: (_, service) => changed(service, "one of its keys was deleted"),
+  refillStageData: (_, service) => changed(service, "its data was replaced by that of production"),
   pushData: (_, service) => changed(service, "its data was replaced by pushed files"),
 };
 

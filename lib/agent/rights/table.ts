@@ -211,7 +211,7 @@ const TABLE: Table = {
   exec: EXEC, execInside: EXEC, controlExec: DEPLOY,
   changeFormat: DEPLOY, pushData: DEPLOY_ONE, restoreData: DEPLOY_ONE, backupState: DEPLOY_ONE,
   pullDataAs: { ...DEPLOY_ONE, notes: () => "its data was downloaded" },
-  pullDataInSteps: ADMIN, holdData: DEPLOY_ONE, listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
+  pullDataInSteps: ADMIN, refillStageData: ADMIN, holdData: DEPLOY_ONE, listKeys: DEPLOY_ONE, restoreKey: DEPLOY_ONE, deleteKey: DEPLOY_ONE,
   pullKey: { ...DEPLOY_ONE, notes: () => "the data of one of its keys was downloaded" },
   acceptUnrestored: { ...DEPLOY_ONE, notes: () => "it goes on without its restored data" },
 

@@ -57,7 +57,7 @@ export async function copyProductionData(
       })
     ));
   const pushing = copies.map(async ({ service, to, frames }): Promise<CopiedData> => {
-    const [replaced] = await Array.fromAsync(to.pushData(service, frames.items));
+    const [replaced] = await Array.fromAsync(to.refillStageData(service, frames.items));
     const { time, fileCount, bytes } = replaced!;
     return { service, time, fileCount, bytes };
   });

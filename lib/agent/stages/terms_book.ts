@@ -3,7 +3,7 @@
  * that say nothing end a stage's record: every other node withdraws its statement, and then their writer does.
  */
 import { assertStageName, CellError, DAY, orElse } from "../../base/mod.ts";
-import type { ExtensionType, Fleet } from "../../fleet/mod.ts";
+import type { ExtensionType, FleetView } from "../../fleet/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import type { StageTerms } from "../../service/agent_api/mod.ts";
 
@@ -23,9 +23,25 @@ interface Statement {
   readonly payload: Uint8Array;
 }
 
+/** The parts of the fleet's view that hold the terms. */
+export interface TermsView extends Pick<FleetView, "syncApps"> {
+  readonly self: { readonly id: string };
+  readonly extensions: Pick<FleetView["extensions"], "write"> & {
+    read(type: ExtensionType): { writer: string; body: { key: string; payload: Uint8Array } }[];
+  };
+}
+
+/** The parts of the fleet that `TermsBook` uses. */
+export interface TermsFleet {
+  readonly view: TermsView | undefined;
+  informed(): Promise<{ readonly view: TermsView } | undefined>;
+  opened(what: string): Promise<{ readonly view: TermsView }>;
+  flushed(): Promise<unknown>;
+}
+
 /** The terms of the cluster's stages. */
 export class TermsBook {
-  constructor(private readonly fleet: Fleet) {}
+  constructor(private readonly fleet: TermsFleet) {}
 
   /** Fetches the records of the nodes that can be reached. */
   async refresh(): Promise<void> {

@@ -27,3 +27,4 @@
  */
 export { type InstalledGate, installGate, installThreadGate } from "./install_gate.ts";
 export { interceptTask } from "./intercept_program.ts";
+export { PATIENCE_MS } from "./write_confirmer.ts";

@@ -13,5 +13,5 @@
  * stop a program's own timers from mailing real customers.
  */
 export { fillStage, removeUnfinished, resetPassword, startServices, stopServices } from "./fill_stage.ts";
-export { type PatternPlan, planPatternSecrets, providePatternSecrets } from "./pattern_secrets.ts";
+export { providePatternSecrets } from "./pattern_secrets.ts";
 export { planStage, readStage, type StageFacts, type StageSteps } from "./plan_stage.ts";

@@ -1,4 +1,5 @@
 import { CellError, MINUTE, nameList, plainName, tooOldFor, UsageError } from "../../base/mod.ts";
+import { databaseOf } from "../../package/databases/mod.ts";
 import { programSettings, releaseSettings } from "../../package/mod.ts";
 import type { StageTerms } from "../../service/agent_api/mod.ts";
 import { type AgentClient, serviceOwners, stageTermsOf } from "../../service/agent_client/mod.ts";
@@ -72,6 +73,7 @@ export async function planStage(
     return { opening: [...ofTerms, ...ofSecrets], filling: [], closing: [] };
   }
   const filled = await planCopies(context, stage, services, running, options);
+  for (const release of waves.flat()) if (filled.includes(release.built.service)) warnOfPassword(context, release);
   const scrubs = waves.flat().some(hasScrub);
   if (scrubs) assertClosedServers(waves.flat());
   else {report(
@@ -134,6 +136,16 @@ function assertScrubbed({ name, terms: { data } }: StageFacts, releases: readonl
     `the stage ${name} may have data of production that was never scrubbed. Add --data-from production, ` +
       `or start anew: cell rm --stage ${name} --delete-data`,
   );
+}
+
+/** Cell can set the password only in the files of the databases that it knows. */
+function warnOfPassword(context: Context, { app, built: { service, config } }: PreviewedRelease): void {
+  const names = config.secrets?.filter((name) => app?.generatedSecrets?.includes(name)) ?? [];
+  if (names.length === 0 || !programSettings(config).isTcp || databaseOf(config) !== undefined) return;
+  const text = `${service} has its own value of ${
+    nameList(names)
+  }. If its files keep production's, change it in [cell] scrub`;
+  report(context, "stage-password-kept", service, text);
 }
 
 /** A server runs during the scrub, so the internet must not reach it. */

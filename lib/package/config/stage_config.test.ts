@@ -69,3 +69,13 @@ test("a stage has only the public ports of its own table, and keeps $PORT", () =
   expect(settingsWith({ 1884: "{port}" }).ports).toEqual({ 1884: "{port}" });
   expect(() => settingsWith({ 1883: "{port}" })).toThrow("port 1883 belongs to production");
 });
+
+test.each<[object, string[] | undefined]>([
+  [{ hosts: ["pr.example.com"] }, []],
+  [{}, ["127.0.0.1", "::1"]],
+  [{ allow_from: ["10.0.0.0/8"] }, ["10.0.0.0/8"]],
+  [{ password: "PREVIEW_PASSWORD" }, undefined],
+])("a stage with production's data and the site %j admits %j", (http, admitted) => {
+  const config = parseServiceConfig("cell.toml", TEXT, { ...STAGE, overrides: { http }, isPrivate: true });
+  expect(programSettings(config).http!.allowFrom).toEqual(admitted);
+});

@@ -2,11 +2,11 @@ import { existsSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
 import {
-  beforeReleaseOf,
   CELL_KEYS,
   CONFIG_FILE,
   configFile,
   hasBuildListOrSource,
+  type Hook,
   hooksOf,
   programSettings,
   releaseSettings,
@@ -70,7 +70,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   }
   if (http?.static !== undefined) content.follow(join(folder, http.static));
   if (command !== undefined) {
-    warnings.push(...addNpmPackages(content, folder, matcherOf(folder, exclude), beforeReleaseOf(config)?.command));
+    warnings.push(...addNpmPackages(content, folder, matcherOf(folder, exclude), hooksOf(config)));
   }
   const program = command && addProgram(content, folder, command[0]!);
   const links = [own, served, ...built].flatMap(({ links }) => links);
@@ -141,13 +141,13 @@ export function addNpmPackages(
   content: TreeContent,
   folder: string,
   isExcluded: (path: string) => boolean,
-  beforeRelease: readonly string[] = [],
+  hooks: readonly Hook[] = [],
 ): string[] {
-  const tools = toolsOfCommand(folder, beforeRelease);
+  const tools = toolsOfCommand(folder, hooks.flatMap(({ command }) => command));
   const missing = addProductionPackages(content, folder, isExcluded, tools);
   return [...Map.groupBy(missing, (name) => tools.includes(name))].map(([isTool, names]) =>
     isTool
-      ? `before_release needs ${
+      ? `${hooks.map(({ key }) => key).join(" or ")} needs ${
         names.join(", ")
       } of devDependencies. Have [cell] build install those too, without --omit=dev`
       : `package.json needs ${names.join(", ")}. Run npm install, and deploy again`

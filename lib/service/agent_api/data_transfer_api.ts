@@ -81,6 +81,8 @@ export interface DataTransferApi {
   pullDataInSteps(service: string, steps: AsyncIterable<PullStep>): AsyncGenerator<PullItem, void, void>; // @remote
   /** Replaces the data. A stage's service gets none of the runs and events that are in it. */
   pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void>; // @remote
+  /** Like `pushData` for a stage's service, but deletes the files from before. Throws for a service of production. */
+  refillStageData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void>; // @remote
   /** Restores the data from the backup as of `at`, or else to its newest state. */
   restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void>; // @remote
   /** Describes the state that `restoreData` would restore. */

@@ -101,6 +101,7 @@ export const DEPLOY_RULES = {
   "stage-data-replaced": question("Choose a new stage to keep this one's data."),
   "stage-expires": note("Deploy with another `--expire` to move the end."),
   "stage-lacks-data": warning("Give the stage one node's files with `cell data push`."),
+  "stage-password-kept": warning("Set the stage's password in the data with `[cell] scrub`."),
   "stage-removed": warning("Correct the cause, and deploy again with `--data-from`."),
   "stage-unscrubbed": note("Name a command in `[cell] scrub` if the data has personal details."),
   "stage-finds-files": warning("Remove the stage with `--delete-data` first to start it empty."),
