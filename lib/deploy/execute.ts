@@ -1,4 +1,5 @@
 import { assert, eventsOf, nameList } from "../base/mod.ts";
+import type { KeepAnswer } from "../service/agent_api/mod.ts";
 import { type AppLock, failuresOf, membersOf, restoreSteps } from "./app/mod.ts";
 import { reportLastingMigration } from "./consequences/mod.ts";
 import { HeldResults, verifyDeploy } from "./verification/mod.ts";
@@ -11,7 +12,7 @@ import {
   type Step,
 } from "./model/mod.ts";
 import { type Plan, releasesIn } from "./planner/mod.ts";
-import { decommissionRole, removeKept, undoRelease } from "./rollout/mod.ts";
+import { decommissionRole, removeKept, settleRelease, undoRelease } from "./rollout/mod.ts";
 import { applyRelease, provideStore } from "./targets/mod.ts";
 import { provideSecrets } from "./secrets/mod.ts";
 import { fillStage, providePatternSecrets, removeUnfinished, startServices, stopServices } from "./stage_data/mod.ts";
@@ -63,11 +64,15 @@ async function runSteps(caller: Omit<DeployContext, "emit">, emit: DeployContext
   // A stage with new data starts after its commit, and has no earlier state to go back to.
   const released = plan.options.dataFrom ? [] : releasesIn(steps).map(({ built }) => built.service);
   let crashing: string[] = [];
+  const unreported: KeepAnswer[] = [];
   for (const [index, step] of steps.entries()) {
     await emit({ kind: "step-began", step });
     let failures: Failures | void;
     try {
       failures = await runStep(context, plan, step);
+      if (plan.options.dataFrom) unreported.push(...results.withdraw());
+      // An application's command prints the outcome itself.
+      if (step.kind === "start" && app === undefined) await reportStarted(context, unreported[0]!);
       if (failures?.size) await results.release();
       else if (index === verifiedIndex) {
         crashing = await verify(context, plan, results);
@@ -85,6 +90,13 @@ async function runSteps(caller: Omit<DeployContext, "emit">, emit: DeployContext
   }
   // An application gets here only with crashes of services that it has not changed. Its command reports those.
   if (app === undefined && crashing.length > 0) throw await undoCrashing(context, plan.services[0]!);
+}
+
+/** Emits the outcome of a release that was recorded as stopped, and has been started since. */
+async function reportStarted(context: Context, recorded: KeepAnswer): Promise<void> {
+  const answer = { ...recorded, warnings: [] };
+  const kept = await settleRelease(context, answer, {});
+  if (kept !== undefined) await context.emit({ kind: "up", answer, kept });
 }
 
 /** Emits the findings of the verification, and returns the services that keep crashing. */

@@ -101,7 +101,7 @@ beforeAll(async () => {
 afterAll(() => cluster[Symbol.asyncDispose]());
 
 test("a preview has production's rows, scrubbed before its code starts, and none of its runs and events", async () => {
-  await ann.ok(preview("pr-1", "--expire", "7d"));
+  expect((await ann.ok(preview("pr-1", "--expire", "7d"))).stderr).not.toMatch(/start empty|cell restart/);
   const stage = ["--stage", "pr-1"];
   expect(await rows(...stage)).toEqual(["nobody"]);
   expect((await ann.ok(["exec", "orders", ...stage, "--", "cat", "at-start-pr-1"])).stdout).toBe("nobody");
@@ -147,6 +147,18 @@ test("a secret for a pattern reaches new and running stages, and no other", asyn
   await ann.ok(["secret", "set", "orders", "TOKEN", "--stage", "q*"], { stdin: "other" });
   await ann.ok(["secret", "rm", "orders", "TOKEN", "--stage", "q*"]);
   expect((await ann.cell(["deploy", "shop", "--stage", "qa"])).stderr).toContain("1 secret is missing");
+}, 5 * MINUTE);
+
+test("a stage with its own data is not replaced unasked, nor while its site is open", async () => {
+  await ann.ok(["deploy", "shop", "--stage", "pr-3"]);
+  expect((await ann.cell(preview("pr-3", "--yes"))).stderr).toContain("web--pr-3 is open to all visitors");
+  await ann.ok(["rm", "web", "--stage", "pr-3"]);
+  const alone = ["deploy", "shop/orders", "--stage", "pr-3", "--data-from", "production", "--json"];
+  expect((await ann.cell(alone)).stderr).toContain("orders--pr-3 loses its own data");
+  expect(await rows("--stage", "pr-3")).toEqual([]);
+  expect(await ann.json<object>([...alone, "--yes"])).toMatchObject({ service: "orders--pr-3", up: 1 });
+  expect(await rows("--stage", "pr-3")).toEqual(["hidden", "hidden"]);
+  await ann.ok(["rm", "--stage", "pr-3", "--delete-data"]);
 }, 5 * MINUTE);
 
 test("a push into a stage leaves production's runs out too", async () => {

@@ -57,15 +57,15 @@ test("a deploy-only key calls these methods, and no other", () => {
     "appMembers blobOffset builder capacity cluster dataStatus delayedStatus discover downloadImage " +
       "endsForPort eventParties eventsStatus findings fleet follow followKept gap guards imageNodes instances " +
       "kept keptFailure latestPackage lockApp logs logsWithRequests look machine members nodeExposures offerNews" +
-      " origins packageFilePages packageFiles packageImages packageImports packagedApps portNews publicNode " +
+      " origins packageFilePages packageFiles packageImages packageImports packagedApps patternSecrets portNews publicNode " +
       "publicPorts pullImage readings releaseCommit releases renewCertificate requestLines resolveImage " +
       "retainedSecrets retryPort sandboxWarnings scaling schedules schemaChanges secrets secretsLostWith " +
-      "serviceImports services sites speciesSchema status storeBlob storePackage storePackageChanges tryBackup " +
+      "serviceImports services sites speciesSchema stageTerms status storeBlob storePackage storePackageChanges tryBackup " +
       "tunnel unfitFor visitSite waitingApp whereabouts",
   );
   expect(withRule("no role")).toBe(
     "acceptRunMisfits attributeRelease beginAppStep buildImage cancelAppDeploy deploy deployCanary " +
-      "deployScaled findSecrets finishAppDeploy keep previewDeploy previewKeep previewRollback provideSecrets " +
+      "deployScaled findSecrets finishAppDeploy keep previewDeploy previewKeep previewRollback providePatternSecrets provideSecrets " +
       "remove restoreAppMember retainSecrets rollback runMisfits setSecrets setWaitingApp undoRelease",
   );
 });

@@ -74,6 +74,7 @@ export async function planStage(
   }
   const filled = await planCopies(context, stage, services, running, options);
   for (const release of waves.flat()) if (filled.includes(release.built.service)) warnOfPassword(context, release);
+  for (const release of waves.flat()) assertWasPrivate(name, release);
   const scrubs = waves.flat().some(hasScrub);
   if (scrubs) assertClosedServers(waves.flat());
   else {report(
@@ -146,6 +147,18 @@ function warnOfPassword(context: Context, { app, built: { service, config } }: P
     nameList(names)
   }. If its files keep production's, change it in [cell] scrub`;
   report(context, "stage-password-kept", service, text);
+}
+
+/** Refuses a site that gets its first guard with the data. If its release failed, the open one would come back. */
+function assertWasPrivate(stage: string, { preview: { isNew, changes }, built }: PreviewedRelease): void {
+  const { password, allowFrom } = programSettings(built.config).http ?? {};
+  const guards = [...password ? ["http.password"] : [], ...allowFrom ? ["http.allow_from"] : []];
+  const isAdded = (guard: string): boolean => changes.some(({ key, before }) => key === guard && before === null);
+  if (isNew || guards.length === 0 || !guards.every(isAdded)) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${built.service} is open to all visitors, so it cannot get production's data. First: cell rm --stage ${stage}`,
+  );
 }
 
 /** A server runs during the scrub, so the internet must not reach it. */

@@ -1,3 +1,4 @@
+import type { KeepAnswer } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { DeployEvent, Reporter } from "../model/mod.ts";
 import { hasWorker, type VerifiedPlan } from "./verify_deploy.ts";
@@ -8,8 +9,13 @@ export class HeldResults {
   /** The services whose "up" waits. The servers of an application do not, because their lines show its progress. */
   readonly #waiting: readonly string[];
 
-  constructor(private readonly next: Reporter["emit"], { services }: Pick<VerifiedPlan, "services">) {
-    this.#waiting = services.filter((one) => hasWorker(one) || (one.action === "create" && !one.isInApp))
+  constructor(
+    private readonly next: Reporter["emit"],
+    { services, options }: Pick<VerifiedPlan, "services" | "options">,
+  ) {
+    this.#waiting = services.filter((one) =>
+      options.dataFrom || hasWorker(one) || (one.action === "create" && !one.isInApp)
+    )
       .map(({ built }) => built.service);
   }
 
@@ -17,6 +23,11 @@ export class HeldResults {
     const isHeld = event.kind === "up" ? this.#waiting.includes(event.answer.service) : event.kind === "outcome";
     return isHeld ? void this.#held.push(event) : this.next(event);
   };
+
+  /** Drops the held events, because their services are still to be started. Returns the answers of their releases. */
+  withdraw(): KeepAnswer[] {
+    return this.#held.splice(0).flatMap((event) => event.kind === "up" ? [event.answer] : []);
+  }
 
   /** Emits the held events, corrected by the verification's findings. */
   async release(findings: readonly KnownFinding[] = []): Promise<void> {
