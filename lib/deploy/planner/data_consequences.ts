@@ -19,7 +19,12 @@ export async function checkData(context: Context, draft: Draft): Promise<void> {
   const left = app?.order.left ?? [];
   const files = await findFiles(agent, [...created, ...left]);
   const empty = created.filter((service) => !files.has(service));
-  if (owner && !draft.options.dataFrom) reportFirstData(context, draft.packages.filter(({ service }) => empty.includes(service)));
+  if (owner && !draft.options.dataFrom) {
+    reportFirstData(
+      context,
+      draft.packages.filter(({ service }) => empty.includes(service)),
+    );
+  }
   for (const [service, nodes] of files) {
     const folder = folderText(service, nodes);
     if (created.includes(service)) reportFound(context, service, folder, formerOwners.get(service), owner);
