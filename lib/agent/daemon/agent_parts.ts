@@ -25,6 +25,7 @@ import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { isResumed } from "./binary_upgrade.ts";
 import { UnsavedDataFindings, VerificationService } from "../health/mod.ts";
+import { StageExpiry, StagesService, TermsStore } from "../stages/mod.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
@@ -67,6 +68,7 @@ export class AgentParts {
   readonly roleRenewal: RoleRenewal;
   readonly history: HistoryRecorder;
   readonly grants: GrantStore;
+  readonly expiry: StageExpiry;
   readonly runs: RunWatch;
   readonly logArchiver: LogArchiver;
   /** The objects that handle the agent's RPC methods. */
@@ -140,6 +142,7 @@ export class AgentParts {
       log,
     });
     this.grants = new GrantStore(fleet, log);
+    this.expiry = new StageExpiry(new TermsStore(fleet), fleet, options.expireCommand, log);
     const handlers = roleHandlers(AGENT_SCHEMA, this.#createHandlers(node));
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }
@@ -231,6 +234,12 @@ export class AgentParts {
       node,
       new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
       ...this.kept.handlers,
+      new StagesService(
+        new TermsStore(fleet),
+        this.kept.artifacts,
+        this.kept.secrets,
+        (service) => local.store.service(service)?.releases.at(-1)?.package,
+      ),
       this.domains,
       new VerificationService(this.services, this.kept.sites, this.domains),
       this.gatewayFeed,
@@ -247,7 +256,7 @@ export class AgentParts {
       events.storedMethods,
       new ClusterService(cluster, local),
       new ServiceTrustService(supervisor, cluster, settings.id),
-      new SyncService(supervisor, (service, fence) => supervisor.syncs.track(service, leases.sync(service, fence))),
+      new SyncService(supervisor, (service, fence) => supervisor.syncs.track(service, leases.confirm(service, fence))),
       new ExecService(supervisor.tasks, supervisor.deployed, log, (service) => {
         const plan = fleet.view?.plan(service);
         return plan?.trial && plan.releases[1]?.package;

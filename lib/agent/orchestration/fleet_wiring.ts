@@ -85,6 +85,7 @@ export class FleetWiring {
   readonly failover: FailoverWait;
   readonly artifacts: FleetArtifacts;
   readonly sealed: LocalSealedSettings;
+  readonly secrets: SecretsService;
   readonly sites: SitesService;
   readonly images: KeptImages;
   readonly scope: ClusterScope;
@@ -143,6 +144,7 @@ export class FleetWiring {
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, heldBack, log });
     const merger = new SecretMerger(fleet, this.editor, log);
+    this.secrets = new SecretsService(local, this);
     this.handlers = this.#createHandlers(deploys, merger);
 
     for (const part of [scaled, merger, leases, this.#monitor, this.images, this.adopter]) {
@@ -226,8 +228,8 @@ export class FleetWiring {
       this.#species,
       new AppsService(local, cluster, this),
       new RemovedDataService(local, this),
-      new SecretsService(local, this),
-      new GeneratedSecretsService(local, this, new SecretsService(local, this)),
+      this.secrets,
+      new GeneratedSecretsService(local, this, this.secrets),
       new DatabasesService(local, this),
       new ImagesService(this.options.images, this.images, fleet),
       new PreviewService(local, node, this),

@@ -2,17 +2,20 @@ import { existsSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
 import {
-  beforeReleaseOf,
+  CELL_KEYS,
   CONFIG_FILE,
   configFile,
   hasBuildListOrSource,
+  type Hook,
+  hooksOf,
   programSettings,
+  releaseSettings,
   type ServiceConfig,
 } from "../config/mod.ts";
 import { platformsOf, type TreeManifest } from "../format/mod.ts";
 import type { PackedCode } from "./packed_code.ts";
 import { nativeExcerpt, sourceFile } from "../store/mod.ts";
-import { beforeReleaseFiles } from "./before_release_files.ts";
+import { hookFiles } from "./hook_files.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { databaseWarnings, type DataPaths, dataPaths } from "./data_paths.ts";
 import { DeclaredPaths, SEEDS_FOLDER } from "./declared_paths.ts";
@@ -55,7 +58,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     throw new CellError("INVALID_ARGUMENT", "[cell] writable: a static site has no code that writes. Set command");
   }
   const declared = new DeclaredPaths(folder, config.writable);
-  const content = await beforeReleaseContent(folder, config);
+  const content = await hooksContent(folder, config);
   const warnings: string[] = [];
   for (const file of [...[own, served, ...built].flatMap(({ files }) => files), ...configuredFiles(folder, patterns)]) {
     if (!isExcluded(file)) content.add(file);
@@ -67,7 +70,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   }
   if (http?.static !== undefined) content.follow(join(folder, http.static));
   if (command !== undefined) {
-    warnings.push(...addNpmPackages(content, folder, matcherOf(folder, exclude), beforeReleaseOf(config)?.command));
+    warnings.push(...addNpmPackages(content, folder, matcherOf(folder, exclude), hooksOf(config)));
   }
   const program = command && addProgram(content, folder, command[0]!);
   const links = [own, served, ...built].flatMap(({ links }) => links);
@@ -138,13 +141,13 @@ export function addNpmPackages(
   content: TreeContent,
   folder: string,
   isExcluded: (path: string) => boolean,
-  beforeRelease: readonly string[] = [],
+  hooks: readonly Hook[] = [],
 ): string[] {
-  const tools = toolsOfCommand(folder, beforeRelease);
+  const tools = toolsOfCommand(folder, hooks.flatMap(({ command }) => command));
   const missing = addProductionPackages(content, folder, isExcluded, tools);
   return [...Map.groupBy(missing, (name) => tools.includes(name))].map(([isTool, names]) =>
     isTool
-      ? `before_release needs ${
+      ? `${hooks.map(({ key }) => key).join(" or ")} needs ${
         names.join(", ")
       } of devDependencies. Have [cell] build install those too, without --omit=dev`
       : `package.json needs ${names.join(", ")}. Run npm install, and deploy again`
@@ -163,15 +166,24 @@ function unpackedTarget(folder: string, link: string): string {
   return `nothing that is packed. ${packingAdvice(folder, link)}`;
 }
 
-/** The files that `before_release` names, with the imports of its script. */
-async function beforeReleaseContent(folder: string, config: ServiceConfig): Promise<TreeContent> {
-  const { script, others } = beforeReleaseFiles(folder, config);
-  const needed = script === undefined
-    ? undefined
-    : new NeededFiles({ file: script, config: {}, configFolder: folder, options: {}, trialCommand: undefined });
+/** The files that the hooks name, with the imports of their scripts. */
+async function hooksContent(folder: string, config: ServiceConfig): Promise<TreeContent> {
+  const files = hooksOf(config).map((hook) => hookFiles(folder, hook));
+  const scripts = files.flatMap(({ script }) => script ?? []);
+  const [file] = scripts;
+  // The search begins at one script, and follows the hooks of its configuration to the other.
+  const needed = file === undefined ? undefined : new NeededFiles({
+    file,
+    config: scripts.length > 1
+      ? { settings: { [CELL_KEYS.settings.scrub.path]: [...releaseSettings(config).scrub!] } }
+      : {},
+    configFolder: folder,
+    options: {},
+    trialCommand: undefined,
+  });
   await needed?.find();
   const content = needed?.content ?? new TreeContent();
-  for (const file of [script ?? [], others].flat()) content.add(file);
+  for (const path of [...scripts, ...files.flatMap(({ others }) => others)]) content.add(path);
   return content;
 }
 
