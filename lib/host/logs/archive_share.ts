@@ -32,11 +32,23 @@ export function countedBytes(sizeBytes: number): number {
 }
 
 /** Returns the limit of an archive that has `usedBytes`. */
-export function archiveLimit({ sizeBytes, freeBytes }: DiskSpace, usedBytes: number): number {
+export function archiveLimit(disk: DiskSpace, usedBytes: number): number {
   // Some network file systems do not tell their size.
-  if (sizeBytes === 0) return ARCHIVE_BYTES_MAX;
-  const shareBytes = Math.min(ARCHIVE_BYTES_MAX, sizeBytes * DISK_SHARE);
-  return Math.min(shareBytes, usedBytes + Math.max(0, freeBytes - Math.min(shareBytes, RESERVE_BYTES_MAX)));
+  if (disk.sizeBytes === 0) return ARCHIVE_BYTES_MAX;
+  return Math.min(shareOf(disk), usedBytes + spareBytes(disk));
+}
+
+/** Whether so little is free that the archive may not grow. */
+export function isTight(disk: DiskSpace): boolean {
+  return spareBytes(disk) === 0;
+}
+
+function shareOf({ sizeBytes }: DiskSpace): number {
+  return Math.min(ARCHIVE_BYTES_MAX, sizeBytes * DISK_SHARE);
+}
+
+function spareBytes(disk: DiskSpace): number {
+  return Math.max(0, disk.freeBytes - Math.min(shareOf(disk), RESERVE_BYTES_MAX));
 }
 
 /**

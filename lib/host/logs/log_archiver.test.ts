@@ -1,10 +1,11 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { appendFileSync, existsSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
-import { DAY, KIB, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { DAY, HOUR, KIB, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import { lacksTools } from "../../base/testing/mod.ts";
 import { piecesOf } from "./archive_files.ts";
 import { makeLogFiles } from "./copy_truncate.ts";
+import { LogArchiver } from "./log_archiver.ts";
 import { LogFile } from "./log_file.ts";
 import { LOSS_NOTE } from "./log_line.ts";
 import { archiveFolder, logGroups, logPaths, removeLogs } from "./log_paths.ts";
@@ -151,6 +152,22 @@ test("the instances of a noisy service share its part of a full archive, and a q
   expect(stored.length).toBeWithin(3, 5);
   expect((await search({ logs: ["web", "quiet"] })).beginnings.map(({ log, isCut }) => [log, isCut]))
     .toEqual([["quiet", false], ["web", true]]);
+});
+
+test("an archive on a full disk keeps its size while new pieces replace old ones", async () => {
+  using _home = new TemporaryHome();
+  await fill("web@1", 6);
+  using _disk = withDisk(1000 * MIB, 40 * MIB);
+  using clock = spyOn(Date, "now");
+  const archiver = new LogArchiver({ isDeployed: () => true, isLent: () => false, log() {} });
+  const log = new LogFile("web@1");
+  for (let round = 1; round <= 5; round++) {
+    clock.mockReturnValue(new Date().getTime() + round * HOUR);
+    await archiver.sweep();
+    print(log, 0, FILE_LINES);
+    await archiver.sweep();
+  }
+  expect(piecesOf("web@1").filter(({ isRemoved }) => !isRemoved).length).toBeWithin(5, 7);
 });
 
 test("a log goes with its service, or 14 days after the service has left the node", async () => {

@@ -15,7 +15,7 @@ import { MINUTE, periodicYield, repeatAligned, SECOND, sum, toCellError, tolerat
 import { hungDiskAt, logsDirectory, NUCLEUS } from "../home/mod.ts";
 import { ownedFile } from "../sys/mod.ts";
 import { archivedBytes, fingerprintOf, newPiece, type Piece, piecesOf, REMOVED } from "./archive_files.ts";
-import { archiveLimit, countedBytes, type DiskSpace, KEPT_MS, piecesToRemove } from "./archive_share.ts";
+import { archiveLimit, countedBytes, type DiskSpace, isTight, KEPT_MS, piecesToRemove } from "./archive_share.ts";
 import { LOG_MODE } from "./copy_truncate.ts";
 import { blocksBackwards, timesIn } from "./log_blocks.ts";
 import { archiveFolder, groupOfLog, logPaths, removeLog, serviceOfLog, storedLogs } from "./log_paths.ts";
@@ -56,6 +56,7 @@ export class LogArchiver {
   #prunedMs = -Infinity;
   /** How much the archive may grow before it is pruned again. */
   #roomBytes = 0;
+  #wasTight = false;
 
   constructor(private readonly options: LogArchiverOptions) {}
 
@@ -191,8 +192,11 @@ export class LogArchiver {
     const bytesOf = (some: readonly { sizeBytes: number }[]): number =>
       sum(some.map(({ sizeBytes }) => countedBytes(sizeBytes)));
     // What was written beyond the last limit must not raise the next, or the archive would grow on a disk without room.
-    const allowedBytes = Math.max(0, bytesOf(pieces) + Math.min(0, this.#roomBytes));
-    const limitBytes = archiveLimit(diskSpace(this.#folder), allowedBytes);
+    // Nor must the room that pruning has made there lower it, or the archive would shrink to nothing.
+    const roomBytes = this.#wasTight ? this.#roomBytes : Math.min(0, this.#roomBytes);
+    const disk = diskSpace(this.#folder);
+    this.#wasTight = isTight(disk);
+    const limitBytes = archiveLimit(disk, Math.max(0, bytesOf(pieces) + roomBytes));
     const removed = piecesToRemove(pieces, limitBytes, Date.now());
     for (const [log, own] of Map.groupBy(removed, ({ log }) => log)) await this.#remove(log, own);
     return Math.max(0, limitBytes - bytesOf(pieces) + bytesOf(removed));
