@@ -13,7 +13,7 @@ import { KEY_SAMPLES } from "./key_samples.ts";
 import { BUILD_MS_MAX, NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
 /** The deploying command obeys these keys by itself, so no node learns of them. */
-const COMMAND_KEYS = /^cell\.(?:source|exclude|build|secrets|aliases|networks|dependencies\..*)$/;
+const COMMAND_KEYS = /^cell\.(?:source|exclude|build(?:_args|_context)?|secrets|aliases|networks|dependencies\..*)$/;
 
 const VERSION = "0.4.0";
 
