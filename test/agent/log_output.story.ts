@@ -56,7 +56,7 @@ test("no writer empties a log, and none gets a secret into it", async () => {
   }
 }, 120_000);
 
-test("the gateway's log does not quote the secret in a service's error", async () => {
+test("neither the caller nor the gateway's log gets the secret in a service's error", async () => {
   await using cluster = await TestCluster.start({ ann: {} });
   const ann = cluster.node("ann");
   ann.write("web/cell.toml", '[cell.http]\nhosts = ["shop.example.com"]');
@@ -68,7 +68,7 @@ test("the gateway's log does not quote the secret in a service's error", async (
   await ann.ok(["deploy", "./web", "--observe", "0s"]);
   const gateway = await TestGateway.start(ann);
   const logged = (text: string): Promise<unknown> => until(() => gateway.running.stderr.includes(text), text);
-  expect(await (await gateway.post("/web/fail")).text()).toContain("no quiet-4711");
+  expect(await (await gateway.post("/web/fail")).text()).toContain("no ***");
   await logged("fail has failed with UNKNOWN");
   await gateway.fetch("/bug", { headers: { host: "shop.example.com" } });
   await logged("no ***");

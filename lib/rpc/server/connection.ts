@@ -1,4 +1,5 @@
 import {
+  amended,
   ANYONE,
   CellError,
   type Code,
@@ -335,7 +336,9 @@ export class ServerConnection implements CallConnection, LinkReceiver, KeepAlive
    * their stack.
    */
   failCall(call: ActiveCall, thrown: unknown): void {
-    const error = call.event === undefined ? handlerError(thrown) : deliveryError(thrown);
+    const raw = call.event === undefined ? handlerError(thrown) : deliveryError(thrown);
+    const message = this.server.options.redact?.(raw.message) ?? raw.message;
+    const error = message === raw.message ? raw : amended(raw, { message });
     const { name, role } = this.server.schema;
     // A part of Cell has no errors of an application, so its UNAVAILABLE is an outage.
     if (error.code === "UNAVAILABLE" && (role !== undefined || name === NUCLEUS)) unserved(error, name);

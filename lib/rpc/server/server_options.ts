@@ -43,6 +43,8 @@ export interface ServerOptions {
   originOf?: (peer: LocalPeer) => ProcessOrigin | undefined;
   /** Throws unless the peer may mark a call as the delivery of an event. @default every peer may */
   assertDeliverer?: (peer: Peer) => void;
+  /** Removes secrets from the message of a handler's error, which callers log and spans show. @default none */
+  redact?: ((message: string) => string) | undefined;
   /**
    * Whether the server protects itself from overload: by a limit for each method that follows its latency
    * (`../admission/adaptive_concurrency_limit.ts`), and a queue for handlers that compute

@@ -21,6 +21,7 @@ import {
 import { chooseDirectory } from "../discovery/mod.ts";
 import { DHT_SERVICE, ServiceAnnouncer } from "../federation/mod.ts";
 import { type Companions, openCompanions, type ServedHandler } from "./companions.ts";
+import { withoutSecrets } from "../../host/logs/mod.ts";
 import { saveFinalCounters } from "./final_counters.ts";
 import { listenForCalls } from "./listen_for_calls.ts";
 import { logLine } from "./log_line.ts";
@@ -145,6 +146,8 @@ export async function serve(
         restrict?.(peer, method),
     originOf,
     assertDeliverer,
+    // The agent knows the secrets of all services, and a short one may be a word of its own messages.
+    redact: claim.name === NUCLEUS ? undefined : withoutSecrets,
     tracer,
     sampler: options.isTraced ? new TraceSampler(process.env[TRACES_VARIABLE]) : undefined,
     shedsLoad: shedsLoad && routing?.shed !== false,
