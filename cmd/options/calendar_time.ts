@@ -1,5 +1,5 @@
 /** The grammar of dates and times of day. `time.ts` decides which instant they mean. */
-import { orElse } from "../../lib/base/mod.ts";
+import { CellError, orElse } from "../../lib/base/mod.ts";
 
 /** A day, a time of day, or both. */
 export interface CalendarTime {
@@ -45,7 +45,7 @@ export function parseCalendarTime(text: string, nowMs: number): CalendarTime | u
   const [, dayText, hour, minute, second, fraction, half, zoneText] = TIME.exec(spelled) ?? [];
   // A bare number may be an hour, or a duration without its unit.
   if (hour === undefined ? dayText === undefined : (minute ?? half) === undefined) return undefined;
-  const zone = zoneText === "z" ? "UTC" : zoneText ?? Temporal.Now.timeZoneId();
+  const zone = zoneText === "z" ? "UTC" : zoneText ?? localZone();
   const clockMs = hour === undefined
     ? undefined
     : Date.parse(`1970-01-01T${hourOfDay(Number(hour), half)}:${minute ?? "00"}:${second ?? "00"}${fraction ?? ""}Z`);
@@ -56,6 +56,15 @@ export function parseCalendarTime(text: string, nowMs: number): CalendarTime | u
     const day = dayText === undefined ? undefined : parseDay(dayText, today);
     return { day, clockMs, isWholeSecond: second !== undefined && fraction === undefined, zone };
   }, undefined);
+}
+
+/** Throws INVALID_ARGUMENT if `TZ` is a rule such as JST-9. The runtime takes that for UTC, so times would be hours off. */
+function localZone(): string {
+  const zone = Temporal.Now.timeZoneId();
+  const rule = process.env["TZ"] ?? "";
+  if (zone !== "UTC" || !/^[^/]*[1-9]/.test(rule)) return zone;
+  const advice = "Set TZ to a name such as Europe/Berlin, or end the time with an offset such as +01:00";
+  throw new CellError("INVALID_ARGUMENT", `reading a local time: TZ=${rule} names no time zone. ${advice}`);
 }
 
 /** Returns the date of an instant in a time zone. */

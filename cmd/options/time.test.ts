@@ -90,3 +90,15 @@ test("a range may be open or begin at any age, but not end before it begins", ()
   expect(parseTimeRange({ since: "999999999999d" }, NOW)).toEqual({ since: new Date(0) });
   expect(() => parseTimeRange({ since: "1h", until: "2h" }, NOW)).toThrow("is before --since");
 });
+
+test("a local time is refused if TZ is a rule that the runtime takes for UTC", () => {
+  const script = `import { parsePastTime } from "./time.ts";
+    console.log(parsePastTime("2020-03-01 10:42 +09:00").toISOString());
+    parsePastTime("2020-03-01 10:42");`;
+  const { stdout, stderr } = Bun.spawnSync([process.execPath, "-e", script], {
+    cwd: import.meta.dir,
+    env: { TZ: "JST-9" },
+  });
+  expect(stdout.toString()).toBe("2020-03-01T01:42:00.000Z\n");
+  expect(stderr.toString()).toContain("TZ=JST-9 names no time zone");
+});

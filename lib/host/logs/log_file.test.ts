@@ -1,5 +1,6 @@
 import { expect, spyOn, test } from "bun:test";
 import {
+  appendFileSync,
   closeSync,
   mkdirSync,
   openSync,
@@ -9,6 +10,7 @@ import {
   statSync,
   symlinkSync,
   truncateSync,
+  utimesSync,
   writeSync,
 } from "node:fs";
 import { KIB, MIB } from "../../base/mod.ts";
@@ -54,13 +56,22 @@ test("output in pieces becomes a line when its newline has come, or when the log
   expect(readFileSync(home.log("hello@1.log"), "utf8")).toEndWith(`${STAMP} o d\n${STAMP} e x\n`);
 });
 
+test("the first line after a power cut does not continue the torn line before it", () => {
+  using home = new TemporaryHome();
+  open().close();
+  appendFileSync(home.log("hello@1.log"), Buffer.alloc(100));
+  utimesSync(home.log("hello@1.log"), 1, 1);
+  open().line("stdout", "back");
+  expect(readFileSync(home.log("hello@1.log"), "utf8").split("\n").slice(1)).toEqual([`${STAMP} o back`, ""]);
+});
+
 test("a line of 10 MB costs 64 KiB and says that it was cut", () => {
   using home = new TemporaryHome();
   const log = open();
   log.line("stdout", "x".repeat(10 * MIB));
   log.line("stdout", "after");
   const [first = "", second] = readFileSync(home.log("hello@1.log"), "utf8").split("\n");
-  expect(first).toEndWith("xxx [cut: the line had 10485760 characters]");
+  expect(first).toEndWith("xxx [cut at 64 KiB]");
   expect(first.length).toBeLessThan(LINE_BYTES_MAX + 100);
   expect(second).toBe(`${STAMP} o after`);
 });

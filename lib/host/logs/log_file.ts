@@ -1,6 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, renameSync, statSync, truncateSync, writeSync } from "node:fs";
 import { KIB, orElse, tolerating } from "../../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
+import { hasTornLine } from "./torn_line.ts";
 import { truncateLine } from "./truncate_line.ts";
 import { endLine, LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertLogName, type LogPaths, logPaths } from "./log_paths.ts";
@@ -247,6 +248,8 @@ export class LogFile {
     const before = this.#fd;
     this.#fd = this.#open(paths);
     if (before !== undefined) closeSync(before);
+    // A power cut can leave half a line, and a search by time would miss the line that continued it.
+    else this.#isMidLine = hasTornLine(paths.current);
   }
 
   #open(paths: LogPaths): number {

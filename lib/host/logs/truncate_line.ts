@@ -1,3 +1,4 @@
+import { KIB } from "../../base/mod.ts";
 import { LINE_BYTES_MAX } from "./log_line.ts";
 
 /**
@@ -13,5 +14,5 @@ export function truncateLine(message: string, start: number, end: number): strin
   let kept = LINE_BYTES_MAX;
   // Do not cut inside a character: UTF-8 continuation bytes are 10xxxxxx.
   while ((bytes[kept]! & 0xc0) === 0x80) kept--;
-  return `${bytes.toString("utf8", 0, kept)} [cut: the line had ${length} characters]`;
+  return `${bytes.toString("utf8", 0, kept)} [cut at ${LINE_BYTES_MAX / KIB} KiB]`;
 }
