@@ -35,7 +35,7 @@ export function command(): AnyCommand {
   }).helpCommand(false)
     .argument("<service>", "a deployed service", parseDeployedName)
     .option("--keys", "list the keys of keyedDatabase instead")
-    .option("--json", "print { service, owner, files, copies, warnings, ... }")
+    .option("--json", "print { service, owner, files, ... }")
     .addCommand(pullCommand())
     .addCommand(pushCommand())
     .addCommand(restoreCommand())

@@ -26,6 +26,9 @@ import { examineLinger, userManager } from "./systemd_linger_check.ts";
 const CHECKS: Checks = {
   kernel: () => examineKernel(type(), release()),
   cores: checkCores,
+  // The checks of the agent's limits open the run folder, which corrects its mode.
+  home: () => examineHome(home()),
+  "run folder": () => examineRunFolder(join(home(), "run")),
   memory: () => examineMemory(tightestMemory(limitedPid()), totalmem()),
   "file descriptors": checkFileDescriptors,
   processes: checkProcesses,
@@ -33,8 +36,6 @@ const CHECKS: Checks = {
   libc: checkLibc,
   "type checker": checkTypeChecker,
   sessions: checkSessions,
-  home: () => examineHome(home()),
-  "run folder": () => examineRunFolder(join(home(), "run")),
   disk: () => examineDisk(nearestFolder(home())),
   "logs, packages": checkGrowingFolders,
   "node.toml": () => examineNodeFile(nodeFile()),
