@@ -76,6 +76,7 @@ story("a node that is away is named, and the service that only it has keeps its 
   expect(stderr).toMatch(/cat cannot be reached\n.*\nhello: data deleted on ann and bob\n.*cat may still have data/);
   expect(exit).not.toBe(0);
   expect([holders("data/hello"), holders("copies/hello")]).toEqual([["cat"], ["cat"]]);
+  expect(holders("packages/.shown/hello").filter((name) => name !== "cat")).toEqual([]);
 });
 
 story("the command is repeated when the node is back, and a later deploy starts empty", async () => {

@@ -11,6 +11,7 @@ import {
   isServiceName,
   uncopiedFolder,
 } from "../../../host/home/mod.ts";
+import { removeView } from "../../../package/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { packageManifest } from "../../../package/mod.ts";
 import type { DataLeases } from "../../copies/mod.ts";
@@ -72,6 +73,7 @@ export async function deleteUnusedData(
     for (const folder of [dataDirectory(), copiesFolder(), uncopiedFolder(), ...records]) {
       await removeTree(join(folder, service));
     }
+    removeView(service);
   });
 }
 
