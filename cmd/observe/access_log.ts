@@ -69,7 +69,7 @@ export async function printAccessLog(
   if (errors[0]) throw new CellError(errors[0].code, `could not read the access log of ${services.join(", ")}`);
   assertSites();
   const kind = hasConditions(query) ? "such requests" : "requests";
-  say(`found no ${kind} for ${services.join(", ")}. Only the public listeners of a gateway log them.`);
+  say(`found no ${kind} for ${services.join(", ")}. Only a gateway with --public logs them.`);
 }
 
 function assertSite(service: string, sites: readonly string[]): void {
