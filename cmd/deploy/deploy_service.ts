@@ -18,15 +18,17 @@ import { confirmPlan } from "../deploy_output/confirm_plan.ts";
 import { deployContext } from "./deploy_context.ts";
 import { assertBounds, type DeployFlags } from "./deploy_options.ts";
 
+type Flags = DeployFlags & Pick<DeployOptions, "movesDatabase">;
+
 /** `cell deploy` and `cell swap` of one service. A caller that has the application's lock passes it. */
-export function deployService(program: Program, named: Release, flags: DeployFlags, heldLock?: AppLock): Promise<void> {
+export function deployService(program: Program, named: Release, flags: Flags, heldLock?: AppLock): Promise<void> {
   return withImportAdvice({ emit: sayEvent }, named.source, () => planAndExecute(program, named, flags, heldLock));
 }
 
 async function planAndExecute(
   program: Program,
   named: Release,
-  flags: DeployFlags,
+  flags: Flags,
   heldLock: AppLock | undefined,
 ): Promise<void> {
   const release = scopedRelease(named);

@@ -1,8 +1,8 @@
 import { CellError, nameList } from "../../base/mod.ts";
 import type { AppMember, DeployPreview } from "../../service/agent_api/mod.ts";
-import { acceptUnfitRuns, brokenCallers, lossWarnings, rollbackOpenings } from "../consequences/mod.ts";
+import { acceptUnfitRuns, brokenCallers, lossWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
-import { confirmIfHarmful, type ConfirmRollback, runConsequences } from "../rollout/mod.ts";
+import { confirmIfHarmful, type ConfirmRollback, rollbackHarms, runConsequences } from "../rollout/mod.ts";
 import { type AppLock, lockApp } from "./app_lock.ts";
 import { membersOf } from "./app_scope.ts";
 import { restoreSteps } from "./restore_steps.ts";
@@ -56,7 +56,7 @@ export async function planRollback(
     if (ofRuns.length > 0) withUnfitRuns.push(preview);
     const broken = [...await brokenCallers(context, preview, members.map((one) => one.service)), ...ofRuns];
     if (isDryRun) {
-      report(context, "preview-warning", service, [...rollbackOpenings(preview), ...broken, ...preview.warnings ?? []]);
+      report(context, "preview-warning", service, [...rollbackHarms(preview), ...broken, ...preview.warnings ?? []]);
     } else await confirmIfHarmful(preview, confirm, broken);
     report(context, "settings-lost", service, lossWarnings(preview, undefined));
   }

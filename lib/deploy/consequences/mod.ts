@@ -18,6 +18,7 @@ export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_var
 export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";
 export { reportIfUnvisited } from "./unvisited_trial.ts";
 export { reportLastingMigration } from "./lasting_migration.ts";
+export { leftDatabase } from "./left_database.ts";
 export { ownerWarning, reportOnSiteOfStayUp, reportOnStayUp } from "./stay_up_notes.ts";
 export { nodeVariableWarnings } from "./node_variables.ts";
 export { acceptUnfitRuns, misfitLine, unfitRuns } from "./unfit_runs.ts";

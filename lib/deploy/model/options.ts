@@ -21,6 +21,8 @@ export interface DeployOptions extends ReleaseOptions, ClusterConfig {
   /** The variables that lose the value of an earlier deploy. */
   unsetEnv?: string[];
   leaveData?: true;
+  /** Set by `cell db upgrade`, which fills the new folder of PostgreSQL itself. */
+  movesDatabase?: true;
   /** Removes the services that have left the application. */
   prune?: true;
   /** Allows changes that break only the application's own callers. */

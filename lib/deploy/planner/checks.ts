@@ -8,6 +8,7 @@ import { assertImagesKept, breakingError, checkNativeCode, sizeOf } from "../pac
 import { findService } from "../rollout/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import { checkData } from "./data_consequences.ts";
+import { checkDatabaseFolder } from "./database_folder.ts";
 import { checkDeployOrder } from "./deploy_order.ts";
 import type { Draft } from "./draft.ts";
 import { checkEvents, checkOwnEvents } from "./event_compatibility.ts";
@@ -79,6 +80,7 @@ const CHECKS: readonly Check[] = [
   { run: checkPruning, alone: [], inApp: ["previewed"] },
   { run: checkGuardChanges, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkData, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkDatabaseFolder, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkStopped, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkKeptImages, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkFoundVolumes, alone: ["previewed"], inApp: ["previewed"] },

@@ -1,5 +1,5 @@
 import type { DeployPreview } from "../../service/agent_api/mod.ts";
-import { rollbackOpenings, unfitRuns } from "../consequences/mod.ts";
+import { leftDatabase, rollbackOpenings, unfitRuns } from "../consequences/mod.ts";
 import type { Context } from "../model/mod.ts";
 
 /** Shows what a rollback would open or break, and throws unless the user agrees. */
@@ -14,8 +14,13 @@ export async function confirmIfHarmful(
   confirm: ConfirmRollback,
   consequences: readonly string[] = [],
 ): Promise<void> {
-  const lines = [...rollbackOpenings(preview), ...consequences];
+  const lines = [...rollbackHarms(preview), ...consequences];
   if (lines.length > 0) await confirm(lines.map((line) => `${line}.`).join("\n"));
+}
+
+/** What a rollback opens or leaves behind, as far as its preview tells. */
+export function rollbackHarms(preview: DeployPreview): string[] {
+  return rollbackOpenings(preview).concat(leftDatabase(preview) ?? []);
 }
 
 /** The consequences of a rollback for the unfinished runs of workflows. */

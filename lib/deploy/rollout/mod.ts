@@ -5,7 +5,7 @@ export { followRollout, settleKept, settleRelease, settleSideRelease } from "./f
 export { findService, isOwn, ownAnswer, requireService } from "./own_service.ts";
 export { attribute, authorOf, checkoutOf } from "./release_author.ts";
 export { hasBackupKey, lateNodes, losesBackupKey, removeFromNode, removeKept } from "./remove_kept.ts";
-export { confirmIfHarmful, type ConfirmRollback, runConsequences } from "./confirm_rollback.ts";
+export { confirmIfHarmful, type ConfirmRollback, rollbackHarms, runConsequences } from "./confirm_rollback.ts";
 export { undoRelease } from "./undo_release.ts";
 export { beginRollback } from "./roll_back_service.ts";
 export {

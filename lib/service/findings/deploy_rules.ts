@@ -53,6 +53,7 @@ export const DEPLOY_RULES = {
   "author-unrecorded": warning("Read `cell logs nucleus`. Only the history is affected."),
   "count-follows-load": note("Fix the number of instances with `cell scale`."),
   "database-kept": warning("Rename the packed database to use it instead of the node's."),
+  "database-left": warning("Move PostgreSQL with its data by `cell db upgrade`."),
   "files-discarded": question("Save the files with `cell exec`, and add their folder to `volumes`."),
   "files-found": warning("Move the earlier service's folder away to start empty."),
   "no-backup": note("Start the cluster's backup with `cell backup --to`."),
