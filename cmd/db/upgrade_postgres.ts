@@ -3,7 +3,7 @@
  * starting it, loads the dump, and starts all again. Nothing deletes or converts the old folder.
  *
  * A journal beside the dump lets a second run go on after an interruption. The command goes back only before the new
- * server has started, so going back loses no write.
+ * server has started, so going back loses no write. It writes `cell.toml` only when the new folder is full.
  */
 import { basename, dirname, relative } from "node:path";
 import { CellError, shellText, toCellError } from "../../lib/base/mod.ts";
@@ -13,7 +13,7 @@ import { currentStage } from "../../lib/host/home/mod.ts";
 import { parseToml, valueAt } from "../../lib/host/toml/mod.ts";
 import { withValue, writeChanges } from "../../lib/import/add/mod.ts";
 import { POSTGRES, scriptCommand, UPGRADE_ROOT, UPGRADE_SCRIPTS, withMajor } from "../../lib/package/databases/mod.ts";
-import { configFile, programSettings, readConfigText } from "../../lib/package/mod.ts";
+import { configFile, programSettings, readConfigText, withConfigText } from "../../lib/package/mod.ts";
 import { appFolderAround } from "../../lib/project/app/mod.ts";
 import { type AgentClient, connectToAgent, connectToServiceAgent } from "../../lib/service/agent_client/mod.ts";
 import type { Program } from "../command/command.ts";
@@ -96,19 +96,21 @@ class Upgrade {
       return { service, from: to, to, oldFolder: null };
     }
     const journal = isDeployed ? found.journal! : await this.#begin(found);
+    if (isDeployed) await this.#assertUnused(journal);
     if (!isDeployed || !found.isLoaded) {
       await this.#fill(journal, isDeployed).catch((error: unknown) => this.#goBack(journal, error));
     }
-    // A stage's file is also production's, whose next deploy would start on an empty folder.
+    // A stage's file is also production's.
     const isStage = currentStage() !== undefined;
-    this.#write(journal, isStage ? "oldText" : "newText");
+    if (!isStage) this.#write(journal);
     await this.#start(journal);
     const { from, oldFolder } = journal;
     const shown = relative(".", this.#file);
     say(`${service}: PostgreSQL ${from} is upgraded to ${to}. Its old files stay in ${oldFolder}`);
-    say(
-      isStage ? `${shown} is unchanged, so the stage's next deploy returns to them` : `Commit the change of ${shown}`,
-    );
+    if (!isStage) say(`Commit the change of ${shown}`);
+    else if (journal.newText !== journal.oldText) {
+      say(`${shown} is unchanged, so the stage's next deploy needs --force, and returns to them`);
+    }
     return { service, from, to, oldFolder };
   }
 
@@ -121,18 +123,28 @@ class Upgrade {
     if (!`${oldFolder}/`.startsWith(`${UPGRADE_ROOT}/`)) {
       throw refusal(service, `expected its PGDATA in ${UPGRADE_ROOT}, found ${oldFolder}`);
     }
-    const text = readConfigText(this.#file)!;
-    const oldText = text === earlier?.newText ? earlier.oldText : text;
-    const written = (key: string): unknown => valueAt(parseToml(oldText), ["cell", key]);
-    const image = withMajor(String(written("image")), from, to);
+    const oldText = readConfigText(this.#file)!;
+    const written = (...keys: string[]): unknown => valueAt(parseToml(oldText), ["cell", ...keys]);
+    const isAhead = withMajor(String(written("image")), to, to) !== undefined;
+    const image = isAhead ? String(written("image")) : withMajor(String(written("image")), from, to);
     if (image === undefined) {
       throw refusal(service, `the tag of ${written("image")} does not name its version, ${from}`);
     }
-    // The folder of an earlier attempt may have writes.
-    const newFolder = `${UPGRADE_ROOT}/${to}/${new Date().toISOString().replace(/\D/g, "").slice(0, 14)}`;
+    // A stage that follows production's upgrade takes the file's folder. Otherwise the folder is new, because that of an
+    // earlier attempt may have writes.
+    const named = String(written("env", "PGDATA"));
+    const follows = isAhead && currentStage() !== undefined && named.startsWith(`${UPGRADE_ROOT}/${to}/`);
+    const newFolder = follows
+      ? named
+      : `${UPGRADE_ROOT}/${to}/${new Date().toISOString().replace(/\D/g, "").slice(0, 14)}`;
+    if (follows && await this.#hasFile(`${named}/PG_VERSION`)) {
+      throw refusal(service, `${named} has a database already`);
+    }
     const volumes = [...new Set([...(written("volumes") ?? []) as string[], UPGRADE_ROOT])];
-    const newText = ([[["image"], image], [["volumes"], volumes], [["env", "PGDATA"], newFolder]] as const)
-      .reduce((before, [keys, value]) => withValue(this.#file, before, ["cell", ...keys], value), oldText);
+    const newText = follows
+      ? oldText
+      : ([[["image"], image], [["volumes"], volumes], [["env", "PGDATA"], newFolder]] as const)
+        .reduce((before, [keys, value]) => withValue(this.#file, before, ["cell", ...keys], value), oldText);
     const users = new Set(earlier?.users);
     for (const one of (await agent.databaseUsers(service)).callers) {
       if (!(await findService(agent, one))?.isStopped) users.add(one);
@@ -147,7 +159,7 @@ class Upgrade {
       newText,
       users: [...users],
     };
-    await this.#deploy(journal, { dryRun: true }).finally(() => this.#write(journal, "oldText"));
+    await this.#deploy(journal, { dryRun: true });
     await this.#script("begin", "starting the upgrade", JSON.stringify(journal));
     return journal;
   }
@@ -177,8 +189,8 @@ class Upgrade {
     const { code, message } = toCellError(cause);
     const context = printingContext(this.agent);
     try {
-      this.#write(journal, "oldText");
       if ((await this.agent.kept(service))?.release !== journal.release) {
+        await this.#assertUnused(journal);
         const answer = await this.agent.rollback(service, journal.release);
         await attribute(context, answer);
         await settleSideRelease(context, answer);
@@ -191,6 +203,23 @@ class Upgrade {
     throw new CellError(code, `${message}\nPostgreSQL ${journal.from} runs again, with all its data`, { cause });
   }
 
+  /** Throws if the new release was started before the load. Its image has then made an empty database, which takes writes. */
+  async #assertUnused({ oldFolder, newFolder, release }: Journal): Promise<void> {
+    const service = this.#service;
+    if (!await this.#hasFile(`${newFolder}/PG_VERSION`) || await this.#hasFile(`${newFolder}/cell-upgraded`)) return;
+    throw refusal(
+      service,
+      `it was started before the load, so ${newFolder} has a new database with all writes since. ` +
+        `The earlier data is in ${oldFolder}\nSave what you need with pg_dump in cell exec, ` +
+        `go back with cell rollback ${service} --to ${release}, and upgrade again`,
+    );
+  }
+
+  async #hasFile(path: string): Promise<boolean> {
+    const command = ["sh", "-c", '[ ! -e "$0" ] || echo found', path];
+    return await runScript("looking at the new folder", this.#service, command) !== "";
+  }
+
   async #start({ users }: Journal): Promise<void> {
     for (const one of [this.#service, ...users]) await change(one, "restart");
     await this.#script("end", "deleting the dump");
@@ -198,13 +227,13 @@ class Upgrade {
 
   /** Without instances, an exactly-one service stays stopped. */
   async #deploy(journal: Journal, flags: { dryRun?: true }): Promise<void> {
-    this.#write(journal, "newText");
-    await deployService(
-      this.program,
-      { mode: "deploy", source: this.source.folder },
-      { ...flags, instances: 0 },
-      this.lock,
-    );
+    await withConfigText(this.#file, journal.newText, () =>
+      deployService(
+        this.program,
+        { mode: "deploy", source: this.source.folder },
+        { ...flags, instances: 0, movesDatabase: true },
+        this.lock,
+      ));
   }
 
   async #look(): Promise<Found> {
@@ -220,9 +249,8 @@ class Upgrade {
     return runScript(what, this.#service, scriptCommand(POSTGRES, UPGRADE_SCRIPTS[name]), stdin);
   }
 
-  #write(journal: Journal, which: "oldText" | "newText"): void {
-    const text = journal[which];
-    if (![journal.oldText, journal.newText].includes(readConfigText(this.#file)!)) {
+  #write({ oldText, newText: text }: Journal): void {
+    if (![oldText, text].includes(readConfigText(this.#file)!)) {
       throw refusal(this.#service, `${this.#file} has changed since the upgrade began. Undo that change`);
     }
     const path = basename(this.#file);

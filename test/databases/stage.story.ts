@@ -30,3 +30,16 @@ test.skipIf(lacksShop())("a stage gets a new password and a new version, and pro
   expect(await shop.query("SHOW server_version")).toStartWith("15.");
   expect(settings()).toBe(written);
 }, 8 * MINUTE);
+
+test.skipIf(lacksShop())("a stage follows production's upgrade with its own data", async () => {
+  await using shop = await Shop.start(1, "postgres:15");
+  await shop.registry.push(join(IMAGES_FOLDER, "postgres-18"), "public/postgres:18");
+  await shop.ok(["deploy", ".", ...STAGE]);
+  await shop.query("CREATE TABLE staged AS SELECT 7", ...STAGE);
+  await shop.ok(["db", "upgrade", "--to", "18"]);
+  expect(await shop.cell(["deploy", ".", ...STAGE]))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("cell db upgrade") });
+  await shop.ok(["db", "upgrade", "--to", "18", ...STAGE]);
+  await shop.ok(["deploy", ".", ...STAGE]);
+  expect(await shop.query("TABLE staged", ...STAGE)).toBe("7");
+}, 8 * MINUTE);

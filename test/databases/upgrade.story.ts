@@ -1,8 +1,4 @@
-/**
- * `cell db upgrade` of a service whose only volume is its folder, as `cell import` writes it.
- *
- * @not in CI
- */
+/** `cell db upgrade` of a service whose only volume is its folder, as `cell import` writes it. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -44,6 +40,7 @@ test.skipIf(lacksShop())("a failed load goes back, an interrupted one goes on, a
   const running = shop.node.start(upgrade, { cwd: shop.folder });
   await running.until(() => running.stderr.includes("loading the dump"), "the load", 4 * MINUTE);
   await running.kill();
+  expect(settings()).toBe(written);
   await shop.ok(upgrade);
   await shop.query("INSERT INTO orders (item) VALUES ('new')");
   expect(await shop.query(STATE)).toBe("18,50001,50001");
@@ -54,6 +51,13 @@ test.skipIf(lacksShop())("a failed load goes back, an interrupted one goes on, a
 
   await shop.ok(["deploy", "."]);
   expect(await shop.query(STATE)).toBe("18,50001,50001");
-  await shop.ok(["rollback", "shop-postgres"]);
+  shop.edit(FILE, () => written);
+  for (const args of [["deploy", ".", "--yes"], ["rollback", "shop-postgres"]]) {
+    const { exit, stderr } = await shop.cell(args);
+    expect(stderr).toMatch(/from PostgreSQL 18 to 15 and to another data folder.*cell db upgrade/);
+    expect(exit).not.toBe(0);
+  }
+  expect(await shop.query(STATE)).toBe("18,50001,50001");
+  await shop.ok(["rollback", "shop-postgres", "--yes"]);
   expect(await shop.query(STATE)).toBe("15,50000,50000");
 }, 12 * MINUTE);
