@@ -49,7 +49,7 @@ export function pushCommand(): AnyCommand {
       );
       const push = () => agent.pushData(service, readSourceFolder(realpathSync(folder)));
       const outcomes = (await agent.kept(service))?.stage === undefined
-        ? push()
+        ? (await import("./keep_login.ts")).keepingLogin(agent, service, push)
         : (await import("./push_to_stage.ts")).pushToStage(agent, service, push);
       await reportReplacement(agent, service, outcomes, "json" in command.optsWithGlobals());
     });

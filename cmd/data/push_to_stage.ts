@@ -1,10 +1,11 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { resetPassword, startServices, stopServices } from "../../lib/deploy/stage_data/mod.ts";
+import { resetPassword } from "../../lib/deploy/stage_data/mod.ts";
 import { DATABASES } from "../../lib/package/databases/mod.ts";
 import type { ReplacedData } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, unlessOlder } from "../../lib/service/agent_client/mod.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { warn } from "../terminal/warn.ts";
+import { replaceStopped } from "./keep_login.ts";
 
 /** Runs a push into a stage, whose generated secrets differ from those that the data was written with. */
 export async function* pushToStage(
@@ -21,11 +22,5 @@ export async function* pushToStage(
     ]);
   }
   if (database?.resetPassword === undefined) return yield* push();
-  const context = printingContext(owner);
-  const running = (await owner.kept(service))?.isStopped ? [] : [service];
-  await stopServices(context, running);
-  const outcomes = await Array.fromAsync(push())
-    .then(async (replaced) => (await resetPassword(context, service, database), replaced))
-    .finally(() => startServices(context, [running]));
-  yield* outcomes;
+  yield* replaceStopped(owner, service, push, () => resetPassword(printingContext(owner), service, database));
 }

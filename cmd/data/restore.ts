@@ -58,7 +58,9 @@ export function restoreCommand(): AnyCommand {
         await confirm("The restored state lacks any writes from the beginning of that gap on.", options.yes);
       }
       say(`${service}: restoring the last state${at === undefined ? " of its backup" : ` up to ${localTime(at)}`}`);
-      await reportReplacement(agent, service, agent.restoreData(service, at), isJson);
+      const { keepingLogin } = await import("./keep_login.ts");
+      const outcomes = keepingLogin(agent, service, () => agent.restoreData(service, at));
+      await reportReplacement(agent, service, outcomes, isJson);
       const problem = (await agent.dataStatus(service)).owned?.backup?.problem;
       if (problem) warn([`its backup ${problem}`]);
     });

@@ -1,4 +1,3 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { resolve } from "node:path";
 import { ruleFlaw, RULES, type ScalingRules } from "../../service/scaling_rules/mod.ts";
 import { attempting, decodeText, orElse, orThrow, publicKeyIn, toCellError, tolerating } from "../../base/mod.ts";
@@ -59,7 +58,8 @@ export interface ServiceConfig extends Omit<Values<typeof CELL_KEYS.service>, "i
 /** The configuration of a source without a `cell.toml`. Compare by identity to distinguish it from an empty file's. */
 export const NO_CONFIG: ServiceConfig = Object.freeze({});
 
-const pendingText = new AsyncLocalStorage<{ readonly path: string; readonly text: string }>();
+/** The texts of `withConfigText`, by their absolute paths. */
+const pendingTexts = new Map<string, string>();
 
 /** Advice for common mistakes in key names. */
 const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
@@ -248,16 +248,17 @@ function readCapsid(reader: KeyReader): CapsidSettings {
 
 /** Reads a `cell.toml`, never beyond its size limit. Returns undefined if the file does not exist. */
 export function readConfigText(path: string): string | undefined {
-  const pending = pendingText.getStore();
-  if (pending?.path === resolve(path)) return pending.text;
+  const pending = pendingTexts.get(resolve(path));
+  if (pending !== undefined) return pending;
   const read = (): Uint8Array => readBoundedFile(path, CONFIG_BYTES_MAX, `it has more than ${CONFIG_BYTES_MAX} bytes`);
   const bytes = attempting(`reading ${path}`, "INVALID_ARGUMENT", () => tolerating(["ENOENT", "ENOTDIR"], read));
   return bytes && decodeText(bytes, `reading ${path}`);
 }
 
 /** Runs `work` as if the `cell.toml` at `path` had this text. The file stays as it is, also if the process is killed. */
-export function withConfigText<T>(path: string, text: string, work: () => T): T {
-  return pendingText.run({ path: resolve(path), text }, work);
+export async function withConfigText(path: string, text: string, work: () => Promise<void>): Promise<void> {
+  pendingTexts.set(resolve(path), text);
+  await work().finally(() => pendingTexts.delete(resolve(path)));
 }
 
 /**
