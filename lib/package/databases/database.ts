@@ -43,6 +43,11 @@ export interface Database {
    * has to be stopped.** Absent if the files have no password.
    */
   readonly resetPassword?: string;
+  /**
+   * The script for a stage's copy of the files, before `resetPassword`. It ends their ties to other servers, and deletes
+   * the rows that the server does not see, since no scrub would reach them. **Never for production.**
+   */
+  readonly isolateCopy?: string;
   readonly rotation: RotationScripts;
 }
 

@@ -13,6 +13,33 @@ const IDENTIFY = String.raw`
     done | as_root
   }`;
 
+/**
+ * Defines `reset`, which prints the statements that give all accounts of a user a password, and `alone`, which runs them
+ * in the stopped server without a login. MySQL has neither the bootstrap mode nor the table of MariaDB.
+ */
+const STOPPED = String.raw`
+  if command -v mariadbd >/dev/null; then
+    reset() {
+      printf "UPDATE mysql.global_priv SET Priv = JSON_SET(JSON_REMOVE(Priv, '$.auth_or'), '$.plugin', %s, %s) WHERE User = %s;\n" \
+        "'mysql_native_password'" "'$.authentication_string', PASSWORD($(text "$2"))" "$(text "$1")"
+    }
+    alone() { mariadbd --bootstrap; }
+  else
+    reset() {
+      accounts="GROUP_CONCAT(QUOTE(User), '@', QUOTE(Host), ' IDENTIFIED BY ', QUOTE($(text "$2")))"
+      printf '%s;\n' "SET group_concat_max_len = 1000000" \
+        "SET @change = (SELECT IFNULL(CONCAT('ALTER USER ', $accounts), 'DO 0') FROM mysql.user WHERE User = $(text "$1"))" \
+        'PREPARE alteration FROM @change' 'EXECUTE alteration'
+    }
+    alone() {
+      work=$(mktemp -d)
+      trap 'rm -r "$work"' EXIT
+      { cat; echo 'SHUTDOWN;'; } >"$work/init.sql"
+      mysqld --user=root --init-file="$work/init.sql" --socket="$work/socket" --pid-file="$work/pid" --skip-networking \
+        --loose-mysqlx=OFF --skip-log-bin --event-scheduler=DISABLED --loose-skip-slave-start --loose-skip-replica-start
+    }
+  fi`;
+
 /** The row of MariaDB. */
 export const MARIADB: Database = {
   name: "mariadb",
@@ -42,14 +69,10 @@ export const MARIADB: Database = {
     client=$(command -v mariadb || echo mysql)
     text() { quoted "'" "$(printf %s "$1" | sed 's/\\/\\\\/g')"; }`,
   shell: `MYSQL_PWD=$password exec "$client" -u "$user" -D "$(setting "" MARIADB_DATABASE MYSQL_DATABASE)"`,
-  // The bootstrap mode checks no password. An empty one of root means that the image has chosen it by chance.
-  resetPassword: String.raw`
+  // An empty password of root means that the image has chosen it by chance.
+  resetPassword: `${STOPPED}
     [ -e /var/lib/mysql/mysql ] || exit 0
-    reset() {
-      printf "UPDATE mysql.global_priv SET Priv = JSON_SET(JSON_REMOVE(Priv, '$.auth_or'), '$.plugin', %s, %s) WHERE User = %s;\n" \
-        "'mysql_native_password'" "'$.authentication_string', PASSWORD($(text "$2"))" "$(text "$1")"
-    }
-    { reset "$user" "$password"; [ -z "$root_password" ] || reset root "$root_password"; } | mariadbd --bootstrap`,
+    { reset "$user" "$password"; [ -z "$root_password" ] || reset root "$root_password"; } | alone`,
   rotation: {
     acceptNext: `${IDENTIFY}\nidentify "$(hashed "$password") OR $(hashed "$next")"`,
     dropOld: `${IDENTIFY}\nidentify "$(hashed "$next")"`,

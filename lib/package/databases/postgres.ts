@@ -1,5 +1,6 @@
 import { STAND_IN_ROLE } from "../../service/proxy_protocol/mod.ts";
 import { type Database, SQL_VARIABLES } from "./database.ts";
+import { UPGRADE_ROOT } from "./postgres_upgrade.ts";
 
 /**
  * The options of PostgreSQL. The last two shorten its recovery after a failover, which would otherwise replay up to 1 GB
@@ -20,6 +21,37 @@ const ADMIN = String.raw`
   sql() {
     { printf '\\set next %s\n' "$next"; cat; } | PGOPTIONS=$quiet psql -XwqAt -v ON_ERROR_STOP=1 -v user="$user"
   }`;
+
+/**
+ * Defines `alone`, which runs each line of its input in the stopped server. Single-user mode checks no password. Without
+ * exit_on_error, it exits with 0 after a failed statement. The script ends here if there is no database yet.
+ */
+const STOPPED = String.raw`
+  if [ ! -e "$PGDATA/PG_VERSION" ]; then
+    other=$(find / \( -path /proc -o -path /sys \) -prune -o -path '*/global/pg_control' -print 2>/dev/null | head -n 1)
+    [ -n "$other" ] || exit 0
+    echo "the database is in $(dirname "$(dirname "$other")"), but PGDATA is $PGDATA" >&2
+    exit 1
+  fi
+  chmod 700 "$PGDATA"
+  alone() {
+    postgres --single -c exit_on_error=on -c log_min_error_statement=panic -c log_statement=none template1 >/dev/null
+  }`;
+
+/** Deletes what `cell db upgrade` leaves: the dump, and the folders of other versions. One may be a mount point. */
+const DELETE_OTHER_VERSIONS = String.raw`
+  live=$(cd "$PGDATA" && pwd -P)
+  if [ -d ${UPGRADE_ROOT} ]; then
+    root=$(cd ${UPGRADE_ROOT} && pwd -P)
+    find "$root" -name lost+found -prune -o -type d -name cell-upgrade -prune -exec rm -r {} +
+    controls=$(find "$root" -name lost+found -prune -o -path '*/global/pg_control' -print)
+    printf '%s\n' "$controls" | sed -n 's|/global/pg_control$||p' | while read -r folder; do
+      [ "$folder" != "$live" ] || continue
+      for entry in "$folder"/*; do
+        case "$live/" in "$entry"/*) ;; *) rm -rf "$entry" ;; esac
+      done
+    done
+  fi`;
 
 /** The row of PostgreSQL. */
 export const POSTGRES: Database = {
@@ -46,13 +78,16 @@ export const POSTGRES: Database = {
     PGPASSWORD=$password
     export PGUSER PGDATABASE PGPASSWORD`,
   shell: "exec psql -v ON_ERROR_STOP=1",
-  // Single-user mode checks no password. Without exit_on_error, it exits with 0 after a failed statement.
-  resetPassword: String.raw`
-    [ -e "$PGDATA/PG_VERSION" ] || exit 0
-    chmod 700 "$PGDATA"
+  resetPassword: String.raw`${STOPPED}
     printf 'ALTER ROLE %s PASSWORD %s\nDROP ROLE IF EXISTS ${STAND_IN_ROLE}\n' \
-      "$(quoted '"' "$PGUSER")" "$(quoted "'" "$password")" |
-      postgres --single -c exit_on_error=on -c log_min_error_statement=panic -c log_statement=none template1 >/dev/null`,
+      "$(quoted '"' "$PGUSER")" "$(quoted "'" "$password")" | alone`,
+  // A subscription that kept the name of its slot would drop production's slot when it is dropped.
+  isolateCopy: String.raw`${STOPPED}${DELETE_OTHER_VERSIONS}
+    settings=$PGDATA/postgresql.auto.conf
+    touch "$settings"
+    sed -i -E '/^(archive_(mode|command|library)|cron\.launch_active_jobs)[ =]/d' "$settings"
+    printf '\n%s' "archive_mode = 'off'" "archive_command = 'true'" "cron.launch_active_jobs = 'off'" '' >>"$settings"
+    echo "UPDATE pg_subscription SET subenabled = false, subslotname = NULL, subconninfo = ''" | alone`,
   rotation: {
     // A hash of MD5 has the name that the client believes to use. The role's settings of each database are copied.
     acceptNext: String.raw`${ADMIN}
