@@ -22,6 +22,8 @@ export async function main([stagedApp = ""]: string[], program: Program): Promis
   const { isComplete } = await removeStage(printingContext(agent), stage, {
     asked: { name, services: [name, ...ofProduction] },
     deleteData: true,
+    // This process has the rights of an admin, but a key for one application may have set the end.
+    keepsShared: true,
     // A deploy may have renewed the stage while this process has waited for the application's lock.
     approve: assertExpired,
     openStore: () => openStore(program),

@@ -25,6 +25,8 @@ export interface RemovalOptions {
   /** Only this application's services. */
   readonly asked: AskedApp | undefined;
   readonly deleteData: boolean | undefined;
+  /** Keeps what all applications of the stage share, also if this is the last one that has services. */
+  readonly keepsShared?: boolean;
   /** Is called before any service is removed, and throws to keep them all. */
   approve(services: readonly string[]): Promise<void>;
   openStore(): Promise<StoreClient>;
@@ -68,7 +70,7 @@ export async function removeStage(context: Context, stage: string, options: Remo
   const services = kept.filter(isMeant);
   const others = kept.filter((name) => !isMeant(name));
   // A limited key does not see the other applications, which may still use the stage.
-  const isLast = others.length === 0 && !context.remote?.isLimited;
+  const isLast = others.length === 0 && !context.remote?.isLimited && !options.keepsShared;
   await options.approve(services);
   await Promise.all(
     services.map((service) => options.deleteData ? removeQuietly(context, service) : removeKept(context, service)),
