@@ -46,7 +46,7 @@ export { EventQueue } from "./event_queue.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";
-export { CELL_VERSIONS, type CellVersion, tooOldFor } from "./cell_versions.ts";
+export { assertNodesHave, CELL_VERSIONS, type CellVersion, isOlderThan, tooOldFor } from "./cell_versions.ts";
 export * from "./node_labels.ts";
 export * from "./machine_conditions.ts";
 export * from "./pinned_nodes.ts";

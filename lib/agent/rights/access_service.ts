@@ -1,4 +1,4 @@
-import { CellError, notStartedError, tooOldFor } from "../../base/mod.ts";
+import { assertNodesHave, CellError, isOlderThan, notStartedError } from "../../base/mod.ts";
 import type { Fleet } from "../../fleet/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
@@ -122,16 +122,13 @@ export class AccessService implements AccessApi {
 /** The handlers that must not leave a limited person's call to a node that knows no grants. */
 function acrossNodes(own: Record<string, Handler>, key: string, guard: Guard): Record<"tunnel" | "keep", Handler> {
   const call = (method: string, ...args: unknown[]) => Reflect.apply(own[method]!.fn, own[method]!.self, args);
-  const isOlder = ({ version }: Member): boolean => Bun.semver.satisfies(version, "<0.5.0");
   const assertKnowGrants = (members: readonly Member[]): void => {
-    const older = members.find(isOlder);
-    if (older === undefined || guard.rights().grant.level === "admin") return;
-    throw notStartedError("FAILED_PRECONDITION", `node ${older.name} ${tooOldFor("cell access")}: run cell upgrade`);
+    if (guard.rights().grant.level !== "admin") assertNodesHave("cell access", "0.5.0", members);
   };
   async function* tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     const member = findMember(await call("members"), node);
     assertKnowGrants([member]);
-    if (isOlder(member)) return yield* call("tunnel", node, bytes);
+    if (isOlderThan(member.version, "0.5.0")) return yield* call("tunnel", node, bytes);
     await using other = await outsideCalls(() => connectToAgent({ node: member }));
     yield* other.actAs(key, bytes);
   }

@@ -35,4 +35,5 @@ export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.t
 export * from "./service_owners.ts";
 export * from "./service_agent.ts";
 export { LISTED_RUNS_MAX, noWorkflowsError, WorkerRuns } from "./worker_runs.ts";
+export { runCommand } from "./run_command.ts";
 export { stageTermsOf, unlessOlder } from "./stage_queries.ts";
