@@ -239,6 +239,7 @@ export class AgentParts {
         this.kept.artifacts,
         this.kept.secrets,
         (service) => local.store.service(service)?.releases.at(-1)?.package,
+        (service) => fleet.current(service) !== undefined,
       ),
       this.domains,
       new VerificationService(this.services, this.kept.sites, this.domains),

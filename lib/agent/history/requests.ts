@@ -48,7 +48,7 @@ const DESCRIBERS: Describers = {
       return secretsChanged(answer, service, lacks.map((name) => ({ name, value: "" })));
     }),
   providePatternSecrets: (answer, service) =>
-    answer ? changed(service, "it got the secrets of a pattern of stages") : [],
+    answer ? changed(service, "its secrets from patterns of stages were changed") : [],
   scale: (_, service, replicas) => changed(service, `scaled to ${replicas}`),
   stop: (_, service) => changed(service, "stopped on request"),
   restart: (_, service) => changed(service, "restarted on request"),

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { CellError, plainName } from "../../base/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import type { ArtifactManager } from "../../fleet/artifacts/mod.ts";
 import { sealedFolder } from "../../host/home/mod.ts";
 import { databaseOf } from "../../package/databases/mod.ts";
@@ -30,6 +30,7 @@ export class StagesService implements StagesApi {
     private readonly ordinary: Pick<SecretsApi, "secrets" | "setSecrets">,
     /** The package of this node's newest release of a service. */
     private readonly localPackage: (service: string) => string | undefined,
+    private readonly isKept: (service: string) => boolean,
   ) {}
 
   async stageTerms(stage: string): Promise<StageTerms[]> {
@@ -69,14 +70,10 @@ export class StagesService implements StagesApi {
   }
 
   async providePatternSecrets(service: string, stagedApp: string): Promise<KeepAnswer | null> {
-    const [app, stage] = splitStagedApp(stagedApp);
-    const values = this.#secrets().valuesFor(plainName(service, stage), app, stage);
-    for (const { name } of await this.ordinary.secrets(service)) values.delete(name);
-    if (values.size === 0) return null;
-    return await this.ordinary.setSecrets(service, Array.from(values, ([name, value]) => ({ name, value })));
+    return await this.#secrets().provide(service, ...splitStagedApp(stagedApp));
   }
 
   #secrets(): PatternSecrets {
-    return this.#patterns ??= new PatternSecrets(this.artifacts.manager.retained);
+    return this.#patterns ??= new PatternSecrets(this.artifacts.manager.retained, this.ordinary, this.isKept);
   }
 }
