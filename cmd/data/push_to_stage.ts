@@ -1,5 +1,5 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { resetPassword, startServices, stopServices } from "../../lib/deploy/stage_data/mod.ts";
+import { adoptCopy, startServices, stopServices } from "../../lib/deploy/stage_data/mod.ts";
 import { DATABASES } from "../../lib/package/databases/mod.ts";
 import type { ReplacedData } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, unlessOlder } from "../../lib/service/agent_client/mod.ts";
@@ -24,8 +24,12 @@ export async function* pushToStage(
   const context = printingContext(owner);
   const running = (await owner.kept(service))?.isStopped ? [] : [service];
   await stopServices(context, running);
-  const outcomes = await Array.fromAsync(push())
-    .then(async (replaced) => (await resetPassword(context, service, database), replaced))
-    .finally(() => startServices(context, [running]));
+  const outcomes = await Array.fromAsync(push()).catch(async (error: unknown) => {
+    await startServices(context, [running]);
+    throw error;
+  });
+  // After a failure here the database stays stopped, because it might connect to production's peers.
+  await adoptCopy(context, service, database);
+  await startServices(context, [running]);
   yield* outcomes;
 }

@@ -48,7 +48,7 @@ export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncG
       const filling = plan.steps.find((step) => step.kind === "fill-stage");
       if (filling === undefined) throw error;
       await plan[Symbol.asyncDispose]();
-      await removeUnfinished({ ...caller, emit }, filling.app, plan.services.map(({ built }) => built.service));
+      await removeUnfinished({ ...caller, emit }, filling.terms.app, plan.services.map(({ built }) => built.service));
       throw error;
     }
   });

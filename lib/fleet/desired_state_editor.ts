@@ -76,6 +76,8 @@ export interface EditorOptions {
   readonly deploys: DeployPort;
   readonly artifacts: ArtifactsPort;
   readonly leases: LeasePort;
+  /** Throws if the service has to stay stopped. `sha256` is the package that would run. */
+  assertMayStart(service: string, sha256: string | undefined): void;
 }
 
 interface CheckedRequest {
@@ -107,6 +109,7 @@ export class DesiredStateEditor {
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
       assertReachable(session, service);
+      if (!asked.isStopped) this.options.assertMayStart(service, sha256);
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       // A limited person may have changed the service, or its waiting secrets, since the first look.
@@ -322,6 +325,7 @@ export class DesiredStateEditor {
     changes.assertDataStays(service, sizing, await this.#searchFiles(session, service, sizing, earlier.package));
     this.#assertStill(session, service, current);
     changes.assertOnePerNode(service, sizing);
+    if (!sizing.isStopped) this.options.assertMayStart(service, earlier.package);
     if (restored && runsAlready) {
       const resized = changes.resize(service, sizing);
       await session.commit(service, resized);
@@ -407,6 +411,7 @@ export class DesiredStateEditor {
       const { changes } = session;
       const files = await this.#searchFiles(session, service, changes.adjusted(service, change));
       const sizing = changes.adjusted(service, change);
+      if (!sizing.isStopped) this.options.assertMayStart(service, changes.current(service)?.releases[0]?.package);
       changes.assertDataStays(service, sizing, files);
       changes.assertOnePerNode(service, sizing);
       await session.commit(service, changes.resize(service, sizing));

@@ -256,6 +256,7 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     expect(await ok("bot", "exec notes --stage pr-2 -- ls")).toContain("note\n");
     expect(await ok("bot", "exec orders --stage pr-2 -- printenv TOKEN")).toBe("typed\n");
     expect(await historyOf("bot")).toContain("access notes--pr-2 a copy of production's data was requested");
+    expect(await historyOf("bot")).toContainEqual(expect.stringContaining("the stage shop/pr-2 has copied data"));
     expect((await cell("bot", "data pull notes stolen")).exit).toBe(5);
     using session = new RawSession(ssh, "ci");
     const copy = Array.fromAsync(session.agent().stream("copyProductionData", ["shop/pr-2", ["notes--pr-2"]]));

@@ -24,6 +24,7 @@ import { workerVariables } from "./orders/worker_variables.ts";
 import { LocalCommandRedirect } from "./orders/local_command_redirect.ts";
 import { OrderExecutor } from "./orders/order_executor.ts";
 import { hasPublicGateway, type LocalServices, serviceStatus } from "../services/mod.ts";
+import { packagedAppOf, TermsStore } from "../stages/mod.ts";
 import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
 import { PreviewService } from "./orders/preview_service.ts";
@@ -141,7 +142,9 @@ export class FleetWiring {
       wake: async (node, name) => await cluster.network?.remoteNodes.agentOf(node).wake(name),
     });
     const deploys = new DeployChecks(local, cluster, fleet, artifacts, host.files);
-    const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
+    const assertMayStart = (service: string, sha256: string | undefined): void =>
+      new TermsStore(fleet).assertMayStart(service, () => packagedAppOf(service, sha256));
+    const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases, assertMayStart });
     this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, heldBack, log });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.secrets = new SecretsService(local, this);

@@ -182,7 +182,11 @@ const TABLE: Table = {
   dropStageSecrets: ADMIN_CHANGE,
   // Whoever deploys into a stage has to know whether it is private.
   stageTerms: { ...DEPLOY, ...ANY, shows: (all, { grant }) => all.filter(({ app }) => coversStage(grant, app.split("/")[1])) },
-  setStageTerms: { ...DEPLOY, when: (rights, { app }) => rights.hasApp(app) },
+  setStageTerms: {
+    ...DEPLOY,
+    when: (rights, { app }) => rights.hasApp(app),
+    notes: ({ app, data, expiresAt }) => `the stage ${app} has ${data} data, and ends ${expiresAt?.toJSON() ?? "never"}`,
+  },
   productionData: PRODUCTION_DATA, dataLogin: DEPLOY_ONE,
   copyProductionData: {
     ...PRODUCTION_DATA,

@@ -1,7 +1,7 @@
 import { afterEach, expect, setSystemTime, test } from "bun:test";
 import { DAY } from "../../base/mod.ts";
 import type { StageTerms } from "../../service/agent_api/mod.ts";
-import { STAGES_MAX, TermsStore, type TermsView } from "./terms_store.ts";
+import { APP_STAGES_MAX, STAGES_MAX, TermsStore, type TermsView } from "./terms_store.ts";
 
 const TERMS: StageTerms = { app: "shop/pr-1", data: "scrubbed", expiresAt: new Date("2030-01-01") };
 
@@ -66,7 +66,30 @@ test.each([
 
 test("the number of stages with terms is limited, and those can still change", async () => {
   const [a] = twoBooks();
-  for (let number = 1; number <= STAGES_MAX; number++) await a.set({ ...TERMS, app: `shop/pr-${number}` });
+  for (let number = 1; number < STAGES_MAX; number++) await a.set({ ...TERMS, app: `app${number}/pr-1` });
+  await a.set(TERMS);
   await expect(a.set({ ...TERMS, app: "shop/qa" })).rejects.toThrow("Remove one");
   await a.set({ ...TERMS, expiresAt: null });
+});
+
+test("one application cannot take the slots of all", async () => {
+  const [a] = twoBooks();
+  for (let number = 1; number <= APP_STAGES_MAX; number++) await a.set({ ...TERMS, app: `shop/pr-${number}` });
+  await expect(a.set({ ...TERMS, app: "shop/qa" })).rejects.toThrow("stages of shop");
+  await a.set({ ...TERMS, app: "shop-two/qa" });
+});
+
+test("unfinished terms keep all but the servers of their application stopped, on each node", async () => {
+  const [a, b] = twoBooks();
+  await a.set({ ...TERMS, data: "unfinished", servers: ["postgres"] });
+  for (const app of ["shop", undefined]) {
+    expect(() => b.assertMayStart("web--pr-1", () => app)).toThrow("never scrubbed");
+  }
+  for (const service of ["postgres--pr-1", "web--pr-2", "web"]) b.assertMayStart(service, () => "shop");
+  b.assertMayStart("posts--pr-1", () => "blog");
+});
+
+test("terms that do not fit into a record are refused", async () => {
+  const scrubbedBy = Array.from({ length: 50 }, (_, index) => `service-${index}`);
+  await expect(twoBooks()[0].set({ ...TERMS, scrubbedBy })).rejects.toThrow("too many of its services");
 });

@@ -19,10 +19,10 @@ export type Step =
   | { readonly kind: "provide-pattern-secrets"; readonly app: string; readonly services: readonly string[] }
   | { readonly kind: "set-terms"; readonly terms: StageTerms }
   | { readonly kind: "stop"; readonly services: readonly string[] }
-  /** Copies production's data to the `filled` services of APP/STAGE, and scrubs it. `waves` has all its services. */
+  /** Copies production's data to the `filled` services of a stage, and scrubs it. `waves` has all its services. */
   | {
     readonly kind: "fill-stage";
-    readonly app: string;
+    readonly terms: StageTerms;
     readonly filled: readonly string[];
     readonly at: Date | undefined;
     readonly waves: readonly (readonly PreviewedRelease[])[];

@@ -1,27 +1,18 @@
 import { CellError, counted, formatSize, nameList, plainName, toCellError } from "../../base/mod.ts";
 import { type Database, databaseOf, scriptCommand } from "../../package/databases/mod.ts";
-import { hooksOf, programSettings } from "../../package/mod.ts";
-import { type AgentClient, connectToOwner, stageTermsOf } from "../../service/agent_client/mod.ts";
+import { hooksOf } from "../../package/mod.ts";
+import { connectToOwner, runCommand, stageTermsOf } from "../../service/agent_client/mod.ts";
 import { removeStage } from "../app/mod.ts";
-import {
-  type Context,
-  type DeployContext,
-  type PreviewedRelease,
-  report,
-  type Step,
-  TaskProgress,
-} from "../model/mod.ts";
+import { type Context, type DeployContext, report, type Step, TaskProgress } from "../model/mod.ts";
 import { attribute, followRollout, settleKept } from "../rollout/mod.ts";
-import { hasScrub } from "./plan_stage.ts";
-
-/** How many characters from the end of a command's output its failure shows. */
-const TAIL_LENGTH_MAX = 2000;
+import { scrubbingServices, scrubServers, usedBy } from "./scrub_needs.ts";
 
 /** Gives a stage's stopped services production's data and their own passwords, and scrubs the data. */
 export async function fillStage(
   context: DeployContext,
-  { app, filled, at, waves }: Extract<Step, { kind: "fill-stage" }>,
+  { terms, filled, at, waves }: Extract<Step, { kind: "fill-stage" }>,
 ): Promise<void> {
+  const { app } = terms;
   const releases = waves.flat();
   using progress = new TaskProgress(context);
   progress.update(`copying production's data to ${nameList(filled)}`);
@@ -32,28 +23,38 @@ export async function fillStage(
   }
   for (const { built: { service, config } } of releases) {
     const database = filled.includes(service) && databaseOf(config);
-    if (database) await resetPassword(context, service, database);
+    if (database) await adoptCopy(context, service, database);
   }
   progress.clear();
-  if (!releases.some(hasScrub)) return;
-  await startServices(context, waves.map((wave) => wave.filter(isServer).map(({ built }) => built.service)));
-  // A scrub command is written for the schema of its own release. A server's migration has run at its start.
+  if (scrubbingServices(releases).length === 0) return;
+  const servers = scrubServers(releases);
+  const held = releases.map(({ built }) => built.service).filter((service) => !servers.includes(service));
+  await context.agent.setStageTerms({ ...terms, servers: servers.map((one) => plainName(one, app.split("/")[1])) });
+  const order = waves.map((wave) => wave.map(({ built }) => built.service).filter((one) => servers.includes(one)));
+  await startServices(context, order);
+  // A scrub command is written for the schema of its own release. A server's migration has run at its start, and one that
+  // needs a stopped service has to wait for its own start.
   const hooks = releases.flatMap((release) => hooksOf(release.built.config).map((hook) => ({ release, ...hook })));
-  const migrations = hooks.filter(({ key, release }) => key === "before_release" && !isServer(release));
+  const migrations = hooks.filter(({ key, release }) =>
+    key === "before_release" && held.includes(release.built.service) &&
+    !usedBy(release).some((one) => held.includes(one))
+  );
   for (const { release: { built }, key, command } of [...migrations, ...hooks.filter(({ key }) => key === "scrub")]) {
     progress.update(`${built.service}: ${key} runs`);
     // The command's working folder is the data folder.
     await using node = await context.connectToServiceNode(built.service);
-    await runCommand(node, built.service, key, command.map((word) => word.replaceAll("{data}", ".")));
+    await runCommand(node, key, built.service, command.map((word) => word.replaceAll("{data}", ".")));
     if (key === "scrub") report(context, "stage-data", built.service, `${built.service}: scrub has succeeded`);
   }
 }
 
-/** Gives the files of a stopped database the password of its own secrets. Throws if that fails. */
-export async function resetPassword(context: Context, service: string, database: Database): Promise<void> {
-  if (database.resetPassword === undefined) return;
+/** Cuts a stopped database's copied files off from production, and gives them the stage's password. Throws if that fails. */
+export async function adoptCopy(context: Context, service: string, database: Database): Promise<void> {
+  const { isolateCopy, resetPassword } = database;
+  if (resetPassword === undefined) return;
   await using owner = await connectToOwner(service);
-  await runCommand(owner, service, "setting the stage's password", scriptCommand(database, database.resetPassword));
+  if (isolateCopy) await runCommand(owner, "isolating the copy", service, scriptCommand(database, isolateCopy));
+  await runCommand(owner, "setting the stage's password", service, scriptCommand(database, resetPassword));
   report(context, "stage-data", service, `${service}: its data has the stage's own password`);
 }
 
@@ -103,22 +104,4 @@ export async function removeUnfinished(
     outcome = `the stage ${stage} is not removed yet, and expires unless it is finished: ${toCellError(error).message}`;
   }
   report(context, "stage-removed", undefined, outcome);
-}
-
-/** Whether a release only answers TCP connections, as a database does. */
-function isServer({ built: { config, events } }: PreviewedRelease): boolean {
-  return programSettings(config).isTcp && Object.keys(events?.handles ?? {}).length === 0;
-}
-
-/** Runs a command as `cell exec` does, without input. Throws with the end of its output if it fails. */
-async function runCommand(agent: AgentClient, service: string, what: string, command: string[]): Promise<void> {
-  let tail = "";
-  let exitCode: number | undefined;
-  for await (const event of agent.exec({ service, command }, async function* () {}())) {
-    if (event.kind === "ended") exitCode = event.exitCode;
-    else if (event.kind !== "started") tail = (tail + Buffer.from(event.bytes).toString()).slice(-TAIL_LENGTH_MAX);
-  }
-  if (exitCode === 0) return;
-  const lines = Bun.stripANSI(tail).split(/[\r\n]+/).filter((line) => line.trim() !== "").map((line) => `\n  ${line}`);
-  throw new CellError("FAILED_PRECONDITION", `${service}: ${what} has failed with code ${exitCode}${lines.join("")}`);
 }

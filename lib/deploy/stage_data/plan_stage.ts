@@ -1,13 +1,16 @@
-import { CellError, MINUTE, nameList, plainName, tooOldFor, UsageError } from "../../base/mod.ts";
+import { assertNodesHave, CellError, MINUTE, nameList, plainName, UsageError } from "../../base/mod.ts";
 import { databaseOf } from "../../package/databases/mod.ts";
-import { programSettings, releaseSettings } from "../../package/mod.ts";
+import { programSettings } from "../../package/mod.ts";
 import type { StageTerms } from "../../service/agent_api/mod.ts";
-import { type AgentClient, serviceOwners, stageTermsOf } from "../../service/agent_client/mod.ts";
+import { type AgentClient, askNodes, serviceOwners, stageTermsOf } from "../../service/agent_client/mod.ts";
 import { type Context, type DeployOptions, type PreviewedRelease, report, type Step } from "../model/mod.ts";
 import { type PatternPlan, planPatternSecrets } from "./pattern_secrets.ts";
+import { scrubbingServices, scrubServers } from "./scrub_needs.ts";
 
 /** How soon the nodes remove a stage whose deploy has died before the data was scrubbed. */
 const UNFINISHED_MS = 10 * MINUTE;
+/** The time that a node has to list a stage's folders. */
+const ANSWER_MS_MAX = 1 * MINUTE;
 
 /** What a deploy knows of its stage before the build. */
 export interface StageFacts {
@@ -39,9 +42,7 @@ export async function readStage(
   if (dataFrom !== undefined && (detach || instances === 0)) {
     throw new UsageError("--data-from waits for the data, and starts the stage. Leave out --detach and --instances 0");
   }
-  const members = option === undefined ? [] : await agent.members();
-  const older = members.find(({ version, state }) => state !== "left" && Bun.semver.satisfies(version, "<0.5.0"));
-  if (older) throw new CellError("FAILED_PRECONDITION", `node ${older.name} ${tooOldFor(option!)}: run cell upgrade`);
+  if (option) assertNodesHave(option, "0.5.0", (await agent.members()).filter(({ state }) => state !== "left"));
   const app = `${owner()}/${name}`;
   const terms = await termsOf(agent, app, name);
   const isPrivate = dataFrom !== undefined || terms.data !== "own";
@@ -75,29 +76,26 @@ export async function planStage(
   const filled = await planCopies(context, stage, services, running, options);
   for (const release of waves.flat()) if (filled.includes(release.built.service)) warnOfPassword(context, release);
   for (const release of waves.flat()) assertWasPrivate(name, release);
-  const scrubs = waves.flat().some(hasScrub);
+  const scrubbedBy = scrubbingServices(waves.flat()).map((service) => plainName(service, name));
+  const scrubs = scrubbedBy.length > 0;
+  const asItIs = `no [cell] scrub runs, so ${name} gets production's data as it is`;
   if (scrubs) assertClosedServers(waves.flat());
-  else {report(
-      context,
-      "stage-unscrubbed",
-      undefined,
-      `no [cell] scrub runs, so ${name} gets production's data as it is`,
-    );}
+  else report(context, "stage-unscrubbed", undefined, asItIs);
   reportEnd(context, name, expiresAt);
-  const unfinished: StageTerms = { app, data: "unfinished", expiresAt: new Date(Date.now() + UNFINISHED_MS) };
+  const unfinished: StageTerms = {
+    app,
+    data: "unfinished",
+    expiresAt: new Date(Date.now() + UNFINISHED_MS),
+    scrubbedBy,
+  };
   return {
     opening: [{ kind: "set-terms", terms: unfinished }, { kind: "stop", services: running }, ...ofSecrets],
     filling: [
-      { kind: "fill-stage", app, filled, at: options.at, waves },
-      { kind: "set-terms", terms: { app, data: scrubs ? "scrubbed" : "copied", expiresAt } },
+      { kind: "fill-stage", terms: unfinished, filled, at: options.at, waves },
+      { kind: "set-terms", terms: { app, data: scrubs ? "scrubbed" : "copied", expiresAt, scrubbedBy } },
     ],
     closing: [{ kind: "start", waves: waves.map((wave) => wave.map(({ built }) => built.service)) }],
   };
-}
-
-/** Whether a release has `[cell] scrub`. */
-export function hasScrub({ built }: PreviewedRelease): boolean {
-  return releaseSettings(built.config).scrub !== undefined;
 }
 
 async function termsOf(agent: AgentClient, app: string, stage: string): Promise<StageTerms> {
@@ -111,6 +109,22 @@ async function servicesOf(agent: AgentClient, { app, name }: StageFacts): Promis
   return kept.filter((service) =>
     app === (owners.find((one) => one.service === service)?.app ?? `${plainName(service, name)}/${name}`)
   );
+}
+
+/** The stage's services, also the removed ones, of which a live node has files. Throws if such a node does not answer. */
+async function servicesWithFiles(agent: AgentClient, stage: string): Promise<string[]> {
+  const live = (await agent.fleet()).nodes.filter(({ isLive }) => isLive).map(({ name }) => name);
+  const others = (await agent.members()).filter(({ isSelf, name, state }) =>
+    !isSelf && state === "alive" && live.includes(name)
+  );
+  const answers = await askNodes(others, (node) => node.stageData(stage), ANSWER_MS_MAX);
+  return [
+    ...await agent.stageData(stage),
+    ...answers.flatMap((answer) => {
+      if (answer.error !== undefined) throw answer.error;
+      return answer.value;
+    }),
+  ];
 }
 
 /** A stage keeps its end without `--expire`, unless it was removed since, or that end was only for an unfinished copy. */
@@ -130,8 +144,12 @@ function reportEnd(context: Context, stage: string, expiresAt: Date | null): voi
 }
 
 /** Refuses to start services on production's data that their scrub commands have not seen. */
-function assertScrubbed({ name, terms: { data } }: StageFacts, releases: readonly PreviewedRelease[]): void {
-  if (data !== "unfinished" && !(data === "copied" && releases.some(hasScrub))) return;
+function assertScrubbed(
+  { name, terms: { data, scrubbedBy } }: StageFacts,
+  releases: readonly PreviewedRelease[],
+): void {
+  const missed = scrubbingServices(releases).filter((service) => !scrubbedBy?.includes(plainName(service, name)));
+  if (data === "own" || (data !== "unfinished" && missed.length === 0)) return;
   throw new CellError(
     "FAILED_PRECONDITION",
     `the stage ${name} may have data of production that was never scrubbed. Add --data-from production, ` +
@@ -163,9 +181,9 @@ function assertWasPrivate(stage: string, { preview: { isNew, changes }, built }:
 
 /** A server runs during the scrub, so the internet must not reach it. */
 function assertClosedServers(releases: readonly PreviewedRelease[]): void {
+  const servers = scrubServers(releases);
   for (const { built: { service, config } } of releases) {
-    const { isTcp, ports = {} } = programSettings(config);
-    if (!isTcp || Object.keys(ports).length === 0) continue;
+    if (!servers.includes(service) || Object.keys(programSettings(config).ports ?? {}).length === 0) continue;
     const why = "its public port would be open during the scrub. Add the port in a later deploy, without --data-from";
     throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}`);
   }
@@ -192,9 +210,10 @@ async function planCopies(
     report(context, "stage-lacks-data", service, text);
   }
   if (found!.services.length === 0) throw refusal("none of its services has data in production");
+  const withOwnData = terms.data === "own" ? [...running, ...await servicesWithFiles(context.agent, name)] : [];
   for (const service of found!.services) {
     if (dryRun) report(context, "stage-data", service, `${service} would get the data of ${plainName(service, name)}`);
-    if (terms.data !== "own" || !running.includes(service)) continue;
+    if (!withOwnData.includes(service)) continue;
     const text = `${service} loses its own data. If the copy or the scrub fails, the whole stage is removed`;
     report(context, "stage-data-replaced", service, text);
   }

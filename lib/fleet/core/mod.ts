@@ -51,3 +51,4 @@ export { dataText, type FoundFiles } from "./change_refusals.ts";
 export { changedOn, isPinned, isPinnedTo, isStoppedOn, pinnedShares, pinnedTo, started } from "./pinned_placement.ts";
 export { changedSizing, DEFAULT_SIZING } from "./service_record_edits.ts";
 export { SURPLUS_MS } from "./service_reconciler.ts";
+export { EXTENSION_PAYLOAD_BYTES_MAX } from "./extension_bounds.ts";

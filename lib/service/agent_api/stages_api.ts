@@ -18,6 +18,10 @@ export interface StageTerms {
   data: StageData;
   /** When the nodes remove the stage with its data; null for never. */
   expiresAt: Date | null;
+  /** While the data is "unfinished", the agents start only these services. The names are without the stage. */
+  servers?: string[];
+  /** The services whose scrub commands belong to this copy of the data. The names are without the stage. */
+  scrubbedBy?: string[];
 }
 
 /** The data that a stage's service has got from production. */
@@ -73,6 +77,6 @@ export interface StagesApi {
   patternSecrets(): Promise<PatternSecret[]>; // @remote @idempotent
   /** Stores or removes secrets for a service in all stages that match `pattern`. Both names are without a stage. */
   setPatternSecrets(service: string, app: string, pattern: string, secrets: SecretSetting[]): Promise<void>; // @remote
-  /** Gives a stage's service the secrets of patterns that it lacks, as `setSecrets` does. Null without a new release. */
+  /** Brings a service's secrets from patterns up to date, and leaves the stage's own alone. Null without a new release. */
   providePatternSecrets(service: string, app: string): Promise<KeepAnswer | null>; // @remote
 }
