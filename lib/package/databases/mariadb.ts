@@ -33,10 +33,13 @@ const STOPPED = String.raw`
     }
     alone() {
       work=$(mktemp -d)
-      trap 'rm -r "$work"' EXIT
-      { cat; echo 'SHUTDOWN;'; } >"$work/init.sql"
-      mysqld --user=root --init-file="$work/init.sql" --socket="$work/socket" --pid-file="$work/pid" --skip-networking \
+      mysqld --user=root --daemonize --skip-grant-tables --socket="$work/socket" --pid-file="$work/pid" --skip-networking \
         --loose-mysqlx=OFF --skip-log-bin --event-scheduler=DISABLED --loose-skip-slave-start --loose-skip-replica-start
+      status=0 pid=$(cat "$work/pid")
+      { echo 'FLUSH PRIVILEGES;'; cat; } | mysql -S "$work/socket" -u root || status=$?
+      kill "$pid"
+      while [ -e "$work/pid" ]; do kill -0 "$pid" || [ ! -e "$work/pid" ]; sleep 0.1; done
+      return "$status"
     }
   fi`;
 

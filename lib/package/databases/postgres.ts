@@ -35,7 +35,7 @@ const STOPPED = String.raw`
   fi
   chmod 700 "$PGDATA"
   alone() {
-    postgres --single -c exit_on_error=on -c log_min_error_statement=panic -c log_statement=none template1 >/dev/null
+    exec postgres --single -c exit_on_error=on -c log_min_error_statement=panic -c log_statement=none template1 >/dev/null
   }`;
 
 /** Deletes what `cell db upgrade` leaves: the dump, and the folders of other versions. One may be a mount point. */
@@ -81,8 +81,10 @@ export const POSTGRES: Database = {
   resetPassword: String.raw`${STOPPED}
     printf 'ALTER ROLE %s PASSWORD %s\nDROP ROLE IF EXISTS ${STAND_IN_ROLE}\n' \
       "$(quoted '"' "$PGUSER")" "$(quoted "'" "$password")" | alone`,
-  // A subscription that kept the name of its slot would drop production's slot when it is dropped.
+  // The lock file names a process of production. A subscription that kept the name of its slot would drop
+  // production's slot when it is dropped.
   isolateCopy: String.raw`${STOPPED}${DELETE_OTHER_VERSIONS}
+    rm -f "$PGDATA/postmaster.pid"
     settings=$PGDATA/postgresql.auto.conf
     touch "$settings"
     sed -i -E '/^(archive_(mode|command|library)|cron\.launch_active_jobs)[ =]/d' "$settings"
