@@ -40,8 +40,8 @@
  *     api/            the handlers of the agent's RPC methods
  *     ownership/      decides, without I/O, whether this node may run a service and own its data
  *     copies/         keeps this node's copies of services' data, and follows that decision
- *     orchestration/  carries out the fleet's orders on this node
  *     stages/         gives stages the data of production and shared secrets, and removes those that expire
+ *     orchestration/  carries out the fleet's orders on this node
  *     open_network/   hosts, lends, seeds and calls services on the open network
  *     upgrade/        replaces the binary, and rolls the node back if that fails
  *     daemon/         the agent's own process, which puts the other parts together
