@@ -1,8 +1,8 @@
-import { CellError, toCellError } from "../../lib/base/mod.ts";
+import { toCellError } from "../../lib/base/mod.ts";
 import { startServices, stopServices } from "../../lib/deploy/stage_data/mod.ts";
 import { DATABASES, scriptCommand } from "../../lib/package/databases/mod.ts";
 import type { ReplacedData } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToOwner, unlessOlder } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToOwner, runCommand, unlessOlder } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { say } from "../terminal/stderr.ts";
@@ -23,7 +23,8 @@ export async function* keepingLogin(
   const command = scriptCommand(database, database.resetPassword, found.secret);
   yield* replaceStopped(owner, service, replace, async () => {
     try {
-      await setPassword(service, command);
+      await using present = await connectToOwner(service);
+      await runCommand(present, "setting its password", service, command);
       say(`${service}: its data has the present password`);
     } catch (error) {
       // The data is replaced by now, and the user has to learn where the files from before are.
@@ -34,15 +35,10 @@ export async function* keepingLogin(
   });
 }
 
-async function setPassword(service: string, command: string[]): Promise<void> {
-  await using owner = await connectToOwner(service);
-  const events = await Array.fromAsync(owner.exec({ service, command }, async function* () {}()));
-  if (events.some((event) => event.kind === "ended" && event.exitCode === 0)) return;
-  const messages = Buffer.concat(events.flatMap((event) => event.kind === "stderr" ? [event.bytes] : []));
-  throw new CellError("FAILED_PRECONDITION", `${service}: setting its password failed: ${String(messages).trim()}`);
-}
-
-/** Stops a service, replaces its data, runs `beforeStart`, and starts the service again if it ran. */
+/**
+ * Stops a service, replaces its data, runs `beforeStart`, and starts the service again if it ran. If `beforeStart` throws,
+ * the service stays stopped: a stage's database might connect to production's peers.
+ */
 export async function* replaceStopped(
   owner: AgentClient,
   service: string,
@@ -52,11 +48,11 @@ export async function* replaceStopped(
   const context = printingContext(owner);
   const running = (await owner.kept(service))?.isStopped ? [] : [service];
   await stopServices(context, running);
-  try {
-    const outcomes = await Array.fromAsync(replace());
-    await beforeStart();
-    yield* outcomes;
-  } finally {
+  const outcomes = await Array.fromAsync(replace()).catch(async (error: unknown) => {
     await startServices(context, [running]);
-  }
+    throw error;
+  });
+  await beforeStart();
+  await startServices(context, [running]);
+  yield* outcomes;
 }

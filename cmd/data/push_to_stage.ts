@@ -1,5 +1,5 @@
 import { nameList } from "../../lib/base/mod.ts";
-import { resetPassword } from "../../lib/deploy/stage_data/mod.ts";
+import { adoptCopy } from "../../lib/deploy/stage_data/mod.ts";
 import { DATABASES } from "../../lib/package/databases/mod.ts";
 import type { ReplacedData } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, unlessOlder } from "../../lib/service/agent_client/mod.ts";
@@ -22,5 +22,5 @@ export async function* pushToStage(
     ]);
   }
   if (database?.resetPassword === undefined) return yield* push();
-  yield* replaceStopped(owner, service, push, () => resetPassword(printingContext(owner), service, database));
+  yield* replaceStopped(owner, service, push, () => adoptCopy(printingContext(owner), service, database));
 }
