@@ -117,7 +117,7 @@ test("a service of another node is changed from here, and looking for it here sa
   await board.ok(["restart", "hello"]);
   await until(async () => (await board.discover("hello")).length === 2, "both instances");
   expect((await board.cell(["ps", "hello"])).stderr).toContain("It runs on vps: add --all");
-  expect((await board.ok(["logs", "hello"])).stdout).toContain("greeting followed");
+  expect((await board.ok(["logs", "hello", "--grep", "followed"])).stdout).toContain("greeting followed");
   expect((await board.cell(["call"])).stderr).toContain("On other nodes: hello.");
   expect(await board.cell(["call", "helo", "greet", "x"])).toMatchObject({
     exit: 3,
