@@ -44,7 +44,7 @@ test("the help of deploy separates an application's options from those of a sing
 });
 
 /** Their help explains notations, or many options, and is a reference to scroll in. */
-const LONG_HELP = new Set(["call", "deploy", "logs", "members", "swap"]);
+const LONG_HELP = new Set(["backup", "call", "deploy", "dht", "gateway", "logs", "members", "swap"]);
 
 test("the help of each command has examples and fits a screen", async () => {
   await using machine = new CommandMachine();

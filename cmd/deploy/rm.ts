@@ -29,10 +29,10 @@ export function command(program: Program): AnyCommand {
     notes: "It is removed from all its nodes, or with --on from one.",
   })
     .argument("[service]", "a deployed service, or . for this application", orApp(parseDeployedName))
-    .option("--species <species>", "only the releases of this species, see `cell status [--all]`", parseSpecies)
+    .option("--species <species>", "only the releases of this species (see `cell status`)", parseSpecies)
     .option("--on <node>", ON_NODE)
     .option("--app <name>", "only this application's (default: this folder's)", parseServiceName)
-    .option("--delete-data", "delete the data of a stage or a removed service, on all nodes")
+    .option("--delete-data", "delete a stage's or a removed service's data everywhere")
     .option("--yes", "do not ask about an application, data, a key or a secret")
     .option("--json", "print { services }")
     .action(async (service, options, rm) => {

@@ -20,7 +20,7 @@ export function command(): AnyCommand {
       ["cell backup --keys pi.backup", "this node, with its identity"],
     ],
     notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
-      "Without it, the secrets are sealed for CELL_BACKUP_KEY, or else for the key of --to.",
+      "Without it, secrets are sealed for CELL_BACKUP_KEY, or else for the key of --to.",
   })
     .argument("[file]", "a new file, or a backup that is to be replaced")
     .addOption(
