@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { templateValue } from "../../base/mod.ts";
-import { FORMS_MAX, hiddenTexts, hideSecrets, withoutSecrets } from "./hidden_secrets.ts";
+import { FORMS_MAX, hideSecrets, withoutSecrets } from "./hidden_secrets.ts";
 
 test("a secret is hidden in a URL, percent-encoded, in JSON, and line by line", () => {
   const PASSWORD = `w0rd/"it's" 9f`;
@@ -42,8 +42,13 @@ test("a value of three characters garbles nothing", () => {
 });
 
 test("the oldest secrets are forgotten at the bound", () => {
-  const many = Object.fromEntries(Array.from({ length: FORMS_MAX + 1 }, (_, index) => [`S${index}`, `zq${index}qz`]));
-  hideSecrets(many, Object.keys(many));
-  expect(hiddenTexts()).toHaveLength(FORMS_MAX);
-  expect(withoutSecrets("zq0qz zq1qz")).toBe("zq0qz ***");
+  // In this process, every line of the later tests would be searched for all these secrets.
+  const script = `import { hiddenTexts, hideSecrets, withoutSecrets } from "./hidden_secrets.ts";
+    const many = Object.fromEntries(Array.from({ length: ${
+    FORMS_MAX + 1
+  } }, (_, index) => ["S" + index, "zq" + index + "qz"]));
+    hideSecrets(many, Object.keys(many));
+    console.log(JSON.stringify([hiddenTexts().length, withoutSecrets("zq0qz zq1qz")]));`;
+  const { stdout } = Bun.spawnSync([process.execPath, "-e", script], { cwd: import.meta.dir });
+  expect(JSON.parse(stdout.toString())).toEqual([FORMS_MAX, "zq0qz ***"]);
 });
