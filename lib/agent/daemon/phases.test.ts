@@ -19,7 +19,7 @@ class World {
     const parts = {
       services: { ...fake("services", "prune", "changesDone", "close"), store: fake("store", "close"), supervisor },
       cluster: { ...fake("cluster", "begin", "pause", "resume", "end"), network },
-      kept: { ...fake("fleet", "begin", "end"), fleet: fake("fleet", "handOver"), leases },
+      kept: { ...fake("fleet", "begin", "end"), fleet: fake("fleet", "handOver", "flushed"), leases },
       events: fake("events", "begin", "flushed", "end"),
       gatewayFeed: fake("gateways", "endStreams", "allowStreams"),
       bridges: fake("bridges", "end"),
@@ -155,7 +155,7 @@ test("an upgrade renews the leases before it pauses; if it fails, the agent resu
   for (let attempt = 0; attempt < 2; attempt++) {
     await expect(Promise.all([world.upgrade(), world.upgrade()])).rejects.toThrow("exec failed");
     expect(world.take()).toBe(
-      `${QUIESCE} roles.pause gateways.endStreams cluster.pause events.flushed leases.persistPermits exec ` +
+      `${QUIESCE} roles.pause gateways.endStreams cluster.pause fleet.flushed events.flushed leases.persistPermits exec ` +
         "cluster.resume gateways.allowStreams roles.resume leases.resume network.resumeRelays",
     );
   }

@@ -31,6 +31,8 @@ export function phasesOf(parts: AgentParts): Phases {
       { open: () => leases.prepare() },
       // The results of deliveries arrive until the network is off.
       { pause: () => events.flushed() },
+      // The newest records wait in memory for a shared write, and an `exec` would drop them.
+      { pause: () => fleet.flushed() },
       parts.logArchiver,
     ],
 

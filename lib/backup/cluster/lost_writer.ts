@@ -28,6 +28,8 @@ export function noteRemovals(fleet: Fleet, removed: readonly string[]): void {
   const latest = fleet.view?.extensions.read(LOST_WRITER).at(-1);
   if (announced !== undefined && removed.includes(announced.node)) {
     fleet.view?.extensions.write(LOST_WRITER, "", Buffer.from(announced.place));
+    // The removal is on disk already, so a crash before the next write of the records would end the backup in silence.
+    void fleet.flushed();
   } else if (latest !== undefined && removed.includes(latest.writer) && lostWriterOf(fleet) === undefined) {
     // The statement that has ended the alarm is about to vanish, and an older one would raise it again.
     settleLostWriter(fleet);
