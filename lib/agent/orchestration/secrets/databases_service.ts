@@ -1,4 +1,4 @@
-import { answerWithin, CellError, fullName, orElse, plainName, realmOf, SECOND } from "../../../base/mod.ts";
+import { CellError, fullName, orElse, plainName, realmOf } from "../../../base/mod.ts";
 import type { ArtifactSet } from "../../../fleet/artifacts/mod.ts";
 import type { Fleet } from "../../../fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
@@ -14,9 +14,7 @@ import type {
 import type { LocalServices } from "../../services/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { deployedByHand } from "../orders/takeover.ts";
-
-/** How long a change of a secret waits for a package or for settings, to find out whether it is a database's password. */
-const CHECK_MS_MAX = 5 * SECOND;
+import { unlessLost } from "./unless_lost.ts";
 
 /** The parts of the agent that know the releases of databases. */
 export interface DatabaseParts {
@@ -86,7 +84,7 @@ export class DatabasesService implements DatabasesApi {
 /**
  * Throws FAILED_PRECONDITION if `changes` would replace a database's password, in the database or in one of its users,
  * by a value that the database does not accept. A lost package or a lost value must not keep anybody from setting secrets
- * anew, so the check then lets the change pass.
+ * anew, so the check then lets the change pass. Throws like `unlessLost`.
  */
 export async function assertKeepsLogins(
   local: LocalServices,
@@ -95,11 +93,13 @@ export async function assertKeepsLogins(
   changes: readonly SecretSetting[],
   statusOf: (service: string) => Promise<SecretStatus[]>,
 ): Promise<void> {
+  if (changes.every(({ value }) => value === null)) return;
   const read = async (name: string, isWanted: (manifest: PackageManifest) => boolean) => {
     const found = await currentRelease(local, parts, name);
     if (found?.settings === undefined) return undefined;
     const reading = manifestOf(parts, found).then((one) => isWanted(one) ? readRelease(parts, found, one) : undefined);
-    return await answerWithin(reading.catch(() => undefined), CHECK_MS_MAX);
+    const what = `checking that no secret of ${service} is a database's password`;
+    return await unlessLost(what, reading, parts.fleet.nodes());
   };
   const isDatabase = (manifest: PackageManifest): boolean => databaseOf(manifest) !== undefined;
   const own = await read(service, (manifest) => isDatabase(manifest) || reachedBy(manifest).length > 0);
