@@ -204,7 +204,7 @@ const SERVICES: readonly Row[] = [
     load: () => import("../db/db.ts"),
   },
   {
-    usage: "domains [cert|renew]",
+    usage: "domains [cert|renew|delegate]",
     summary: "show the public hosts and their certificates",
     operands: ["action"],
     remote: "client",

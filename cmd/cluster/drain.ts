@@ -1,8 +1,9 @@
 import type { DrainProgress, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
+import { CellError, holdsWithin, LEAVE_ANSWERS_MS, MS, nameList, UsageError } from "../../lib/base/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { delegationOf } from "../domains/delegate.ts";
 import { onlyAuthorityWarnings } from "../node/absence_warnings.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
@@ -15,6 +16,7 @@ import { settleStoreMembers } from "../../lib/deploy/rollout/mod.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { printJson } from "../terminal/stdout.ts";
 
+const POLL_MS = 200 * MS;
 const OFF_ADVICE =
   "\nIf that node has stopped, it needs no drain: other nodes take its replicas after their replace_after. " +
   "cell status --all names the services that wait for its files.";
@@ -64,16 +66,25 @@ export function command(program: Program): AnyCommand {
         throw new CellError("FAILED_PRECONDITION", `draining ${name}: ${problem}.\n${advice}`);
       }
       if (problem) warn([problem]);
+      const delegated = wasPublic ? (await delegationOf(agent))?.name : undefined;
+      if (delegated !== undefined && !detach) await leaveAnswers(agent, name, delegated);
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
       // Leave the Raft store out of the warning about services that stay, if the drain has already checked it for
       // services with replicated data. Its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (json) await printJson({ node: name, isDrained: remaining.length === 0, remaining, staying });
       warn(stayingWarnings(name, staying, services));
-      if (wasPublic && !byHand.includes("gateway")) {
+      if (wasPublic && delegated === undefined && !byHand.includes("gateway")) {
         warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);
       }
     });
+}
+
+/** Waits until resolvers have forgotten a public node, because the user may switch it off next. */
+async function leaveAnswers(agent: AgentClient, node: string, delegated: string): Promise<void> {
+  await holdsWithin(2 * LEAVE_ANSWERS_MS, async () => !(await agent.delegation())?.isAwaited, { intervalMs: POLL_MS });
+  if ((await agent.delegation())?.nodes.some(({ isServing }) => isServing)) return;
+  warn([`no other public node serves, so ${delegated} still leads to ${node}`]);
 }
 
 /** Names the services that a drain leaves on `node`. Only the cluster's can be moved, and not a node's own. */

@@ -8,6 +8,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { leftColumns, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { readCertificateFiles } from "./certificate_files.ts";
+import { delegateCommand, sayDelegation } from "./delegate.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "./public_nodes.ts";
 import { parseHost } from "./parse_host.ts";
 import { asksForJson } from "../command/json_option.ts";
@@ -28,13 +29,17 @@ export function command(): AnyCommand {
     notes: "A service publishes a host by [cell.http] hosts; see `cell help guide https`.",
   }).helpCommand(false).allowExcessArguments()
     .option("--json", "print [{ host, services, certificate, expiresAt, ... }]");
-  return domains.addCommand(certCommand()).addCommand(renewCommand()).action(({ json }) => {
-    const [action] = domains.args;
-    if (action === undefined) return showDomains(json === true);
-    throw new UsageError(
-      `there is no action "${action}".${didYouMean(action, ["cert", "renew"]) || " Expected cert or renew."}`,
-    );
-  });
+  return domains.addCommand(certCommand()).addCommand(renewCommand()).addCommand(delegateCommand()).action(
+    ({ json }) => {
+      const [action] = domains.args;
+      if (action === undefined) return showDomains(json === true);
+      throw new UsageError(
+        `there is no action "${action}".${
+          didYouMean(action, ["cert", "renew", "delegate"]) || " Expected cert, renew or delegate."
+        }`,
+      );
+    },
+  );
 }
 
 async function showDomains(isJson: boolean): Promise<void> {
@@ -47,6 +52,7 @@ async function showDomains(isJson: boolean): Promise<void> {
   else if (domains.length === 0) {
     say("No service publishes a host. Add [cell.http] hosts to a cell.toml, and deploy it");
   }
+  await sayDelegation(nodes);
   warn(nodes.nodes.flatMap(({ status }) => status.warnings.map((line) => `${status.node}: ${line}`)));
   reportGaps([...nodes.silent, ...nodes.absent]);
 }

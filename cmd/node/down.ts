@@ -5,6 +5,7 @@ import {
   answerWithin,
   CellError,
   counted,
+  LEAVE_ANSWERS_MS,
   pollWithin,
   SECOND,
   stopBudget,
@@ -46,7 +47,7 @@ export function command(): AnyCommand {
 
 /** Stops the deployed instances and the agent. Returns the instances. */
 export async function stopNode(): Promise<NameOwner[]> {
-  const limitMs = stopBudget(longestDrainMs()).nodeMs;
+  const limitMs = LEAVE_ANSWERS_MS + stopBudget(longestDrainMs()).nodeMs;
   const agent = await connectOrAbsent(limitMs);
   const deployed = deployedOwners();
   if (agent === undefined) {

@@ -14,6 +14,13 @@ export const DRAIN_GRACE_MS = 8 * SECOND;
 export const DRAIN_TIMEOUT_MAX = "1h";
 /** `DRAIN_TIMEOUT_MAX` in milliseconds. */
 export const DRAIN_TIMEOUT_MS_MAX: number = parseDurationMs(DRAIN_TIMEOUT_MAX)!;
+/** How long a resolver may keep an answer for the delegated name. */
+export const ANSWER_TTL_MS = 5 * SECOND;
+/**
+ * How long a public node keeps its ports open after it has left those answers, before all other limits begin. The
+ * other nodes need a moment to hear of it, and resolvers count in whole seconds.
+ */
+export const LEAVE_ANSWERS_MS = ANSWER_TTL_MS + 3 * SECOND;
 /** The least time for a program to stop, so that a database can shut down cleanly even with a short `drain_timeout`. */
 const PROGRAM_STOP_MS_MIN = 5 * SECOND;
 /** Container runtimes kill a process this long after SIGTERM. */
@@ -60,6 +67,7 @@ export const SERVICE_STOP_MS_MAX: number =
   stopBudget(DRAIN_TIMEOUT_MS_MAX + programStopMs(DRAIN_TIMEOUT_MS_MAX)).agentMs;
 
 assert(DRAIN_GRACE_MS < CONTAINER_STOP_MS, "the default drain ends before a container is killed");
+assert(LEAVE_ANSWERS_MS + 2 * SECOND < stopBudget(DRAIN_GRACE_MS).workerMs, "a gateway leaves before it is killed");
 for (const drainMs of [DRAIN_GRACE_MS, DRAIN_TIMEOUT_MS_MAX]) {
   const { bridgeMs, workerMs, agentMs, nodeMs } = stopBudget(drainMs);
   assert(drainMs < bridgeMs && drainMs < workerMs, "a process is killed only after its drain");

@@ -5,6 +5,7 @@
  *
  *     acme/          a client of certificate authorities
  *     certificates/  orders, renews and shares certificates; runs in the agent, with `acme/`
+ *     delegation/    the delegated name, and which public nodes its answers have; runs in the agent
  *     settings/      reads and checks the settings; the agent checks them too
  *     http_mapping/  how arguments and errors are written in HTTP
  *     feed/          the stream from the agent: the cluster, the sites and the certificates
@@ -16,7 +17,7 @@
  *     proxy/         requests for services with `[cell.http]`, by Host and path
  *     http/          the listener, and calls as `/SERVICE/METHOD`, with their streams
  *     port/          a public listening socket whose certificates can change
- *     public/        the listeners at ports 80 and 443, which reach only published hosts, and those of `[cell.ports]`
+ *     public/        the listeners at ports 80 and 443, which reach only published hosts; `[cell.ports]`; port 53
  *     catalog/       the cluster's services for Consul's API, DNS and Prometheus's discovery
  *     poller/        readings of the processes of all nodes, for the next three
  *     metrics/       `/metrics`: this node's processes

@@ -58,7 +58,7 @@ export function enableForwarding(namespace: string): void {
   ip("netns", "exec", namespace, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward");
 }
 
-/** Lets every user of a namespace listen on the ports from 80 on. */
+/** Lets every user of a namespace listen on the ports from 53 on. */
 export function allowLowPorts(namespace: string): void {
-  ip("netns", "exec", namespace, "sh", "-c", "echo 80 > /proc/sys/net/ipv4/ip_unprivileged_port_start");
+  ip("netns", "exec", namespace, "sh", "-c", "echo 53 > /proc/sys/net/ipv4/ip_unprivileged_port_start");
 }

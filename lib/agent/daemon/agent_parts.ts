@@ -26,6 +26,7 @@ import type { AgentOptions } from "./agent_options.ts";
 import { isResumed } from "./binary_upgrade.ts";
 import { UnsavedDataFindings, VerificationService } from "../health/mod.ts";
 import { StageExpiry, StagesService, TermsStore } from "../stages/mod.ts";
+import { DelegationAdapter } from "./delegation_adapter.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
@@ -58,6 +59,7 @@ export class AgentParts {
   readonly kept: FleetWiring;
   readonly backup: ClusterBackupAdapter;
   readonly events: EventHubAdapter;
+  readonly delegation: DelegationAdapter;
   readonly domains: DomainsAdapter;
   readonly gatewayFeed: GatewayFeedAdapter;
   readonly notify: NotifyAdapter;
@@ -118,8 +120,9 @@ export class AgentParts {
       log,
     });
     this.events = new EventHubAdapter(local, heldBack, cluster, fleet, settings.id, log, !this.#restored.isDrill);
+    const delegation = this.delegation = new DelegationAdapter({ local, fleet, settings, log });
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
-    this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
+    this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains, delegation });
     this.notify = new NotifyAdapter(cluster, fleet, log);
     this.lend = new LendAdapter({ local, node, handlers: () => this.handlers, log });
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
@@ -242,6 +245,7 @@ export class AgentParts {
         (service) => fleet.current(service) !== undefined,
       ),
       this.domains,
+      this.delegation,
       new VerificationService(this.services, this.kept.sites, this.domains),
       this.gatewayFeed,
       lazyPart("ClusterBackupApi", () => Promise.resolve(this.backup)),

@@ -5,6 +5,7 @@ import { currentCall } from "../../rpc/mod.ts";
 import type { GatewayFeedApi, GatewayReport, GatewayUpdate } from "../../service/agent_api/mod.ts";
 import type { FleetWiring } from "../orchestration/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
+import type { DelegationAdapter } from "./delegation_adapter.ts";
 import type { DomainsAdapter } from "./domains_adapter.ts";
 
 /** The parts of the agent that a gateway's state comes from. */
@@ -13,6 +14,7 @@ export interface GatewayFeedAdapterOptions {
   readonly cluster: Cluster;
   readonly kept: FleetWiring;
   readonly domains: DomainsAdapter;
+  readonly delegation: DelegationAdapter;
 }
 
 /** Connects `lib/gateway/feed` with this agent. The first gateway loads it. */
@@ -22,7 +24,7 @@ export class GatewayFeedAdapter implements GatewayFeedApi {
   constructor(private readonly options: GatewayFeedAdapterOptions) {}
 
   async *feedGateway(reports: AsyncIterable<GatewayReport>): AsyncGenerator<GatewayUpdate, void, void> {
-    const { local, cluster: { overview }, kept: { sites, fleet }, domains } = this.options;
+    const { local, cluster: { overview }, kept: { sites, fleet }, domains, delegation } = this.options;
     const ending = new AbortController();
     const ended = AbortSignal.any([currentCall()!.signal, this.#streams.signal, ending.signal]);
     const { gatewayUpdates } = await import("../../gateway/feed/mod.ts");
@@ -35,7 +37,8 @@ export class GatewayFeedAdapter implements GatewayFeedApi {
       rules: () => sites.rules(),
       ports: () => this.#unlessEnding(fleet.loaded().then(() => sites.publicPorts())),
       certificates: (gateway, loaded) => this.#unlessEnding(domains.certificatesFor(gateway, loaded, ended)),
-      changes: [sites.changed, domains.changed],
+      zone: (report) => delegation.zoneFor(report, ended),
+      changes: [sites.changed, domains.changed, delegation.changed],
     };
     try {
       yield* gatewayUpdates(source, reports, ended);

@@ -4,7 +4,8 @@
  * **The agent is a service.** `hostAgent` serves it as a role (`lib/service/role`). `Agent.start` opens the state, and
  * `AgentParts` puts the other parts together. `PeerAgentAdapter` connects the agent with `lib/cluster`, and
  * `EventHubAdapter` with `lib/events`. `domains_adapter.ts` and `notify_adapter.ts` connect it with the certificates
- * and the notifications of `lib/gateway`. The agent also deploys the gateway that `node.toml` asks for
+ * and the notifications of `lib/gateway`, and `delegation_adapter.ts` with the delegated name.
+ * The agent also deploys the gateway that `node.toml` asks for
  * (`gateway_autodeploy.ts`), and signs an author's weekly `alive` record for the registry
  * (`publisher_keepalive_timer.ts`).
  *

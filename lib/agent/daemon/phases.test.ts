@@ -28,6 +28,7 @@ class World {
       workers: fake("workers", "open", "start", "stop"),
       notify: fake("notify", "begin"),
       lend: fake("lend"),
+      delegation: { part: fake("delegation") },
       logArchiver: fake("logs"),
       backup: fake("backup"),
       grants: fake("grants", "begin"),

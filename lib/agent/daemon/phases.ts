@@ -113,8 +113,11 @@ export function phasesOf(parts: AgentParts): Phases {
         pause: async () => await cluster.network?.drainRelays(RELAYED_CALLS_MS_MAX),
         resume: () => cluster.network?.resumeRelays(),
       },
-      // However the agent ends, it first refuses further changes.
+      // However the agent ends, it refuses further changes before anything drains.
       { stop: () => services.close(), giveWay: () => services.close(), close: () => services.close() },
     ],
+
+    // Resolvers send visitors here for some seconds after the node has left the answers, so all else must still work.
+    visitors: [parts.delegation.part],
   };
 }

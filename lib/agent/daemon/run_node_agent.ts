@@ -24,6 +24,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
   using _watchdog = startWatchdog(options.log);
   // Install the signal handlers before starting the agent, so that a signal during the start is not lost.
   let hosted: Promise<HostedAgent> | undefined;
+  let running: HostedAgent["agent"] | undefined;
   let isEnding = false;
   const tell = (error: unknown) => options.log(`error: ${toCellError(error).message}`);
   const end = (signal: keyof typeof SIGNAL_EXIT_CODES) => {
@@ -32,7 +33,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
       process.exit(SIGNAL_EXIT_CODES[signal]);
     }
     isEnding = true;
-    askForTimeToStop(options.log);
+    askForTimeToStop(running?.parts.delegation.leaveMs ?? 0, options.log);
     void hosted?.then(({ service }) => service.drain()).catch(tell);
   };
   const upgrade = () => void hosted?.then(({ agent }) => agent.upgrade()).catch(tell);
@@ -43,6 +44,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
   try {
     hosted = hostAgent(options, takeClaim());
     const { agent, service } = await hosted;
+    running = agent;
     restWhenIdle(() => mayAgentRest(agent.parts.kept.fleet.nodes()));
     using _alive = startPublisherKeepalive(options);
     using _seeds = startSeeding(agent.parts.services, options.log);
@@ -61,8 +63,8 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
 }
 
 /** Asks systemd for the time that this node's services need. A longer timeout of the unit stays in force. */
-function askForTimeToStop(log: (line: string) => void): void {
+function askForTimeToStop(leaveMs: number, log: (line: string) => void): void {
   logFailure(log, "warn: asking systemd for the time to drain", () => {
-    notifySystemd(`EXTEND_TIMEOUT_USEC=${Math.ceil(stopBudget(longestDrainMs()).nodeMs * 1000)}`);
+    notifySystemd(`EXTEND_TIMEOUT_USEC=${Math.ceil((leaveMs + stopBudget(longestDrainMs()).nodeMs) * 1000)}`);
   });
 }

@@ -54,7 +54,7 @@ test("a refusal by the method itself is recorded too", async () => {
 test("a deploy-only key calls these methods, and no other", () => {
   const withRule = (rule: string): string => METHODS.filter((one) => rowOf(one)!.deployOnly === rule).sort().join(" ");
   expect(withRule("any")).toBe(
-    "appMembers blobOffset builder capacity cluster dataStatus delayedStatus discover downloadImage " +
+    "appMembers blobOffset builder capacity cluster dataStatus delayedStatus delegation discover downloadImage " +
       "endsForPort eventParties eventsStatus findings fleet follow followKept gap guards imageNodes instances " +
       "kept keptFailure latestPackage lockApp logNames logs logsWithRequests look machine members nodeExposures offerNews" +
       " origins packageFilePages packageFiles packageImages packageImports packagedApps patternSecrets portNews publicNode " +

@@ -78,7 +78,7 @@ const EXEC = { ...DEPLOY, on: named, notes: ({ command }: ExecRequest, ..._: unk
 const TABLE: Table = {
   // Nodes.
   cluster: { ...VIEW, ...ANY }, members: { ...VIEW, ...ANY }, capacity: { ...VIEW, ...ANY },
-  nodeExposures: { ...VIEW, ...ANY }, intermittentNodes: VIEW, usage: VIEW,
+  nodeExposures: { ...VIEW, ...ANY }, intermittentNodes: VIEW, usage: VIEW, delegation: { ...VIEW, ...ANY },
   machine: { ...DEPLOY, ...ANY }, builder: { ...DEPLOY, ...ANY },
   unfitFor: { ...DEPLOY, ...ANY, on: (_, service) => service ?? [] },
   // The other node decides each call that goes through it.
@@ -268,7 +268,7 @@ const TABLE: Table = {
   takeOverData: ADMIN, exportBundle: ADMIN_CHANGE, importBundle: ADMIN_CHANGE,
   clusterBackup: ADMIN_OPTIONAL, undecidedFolders: ADMIN_OPTIONAL, bucketWarning: ADMIN_OPTIONAL,
   startClusterBackup: ADMIN_CHANGE, stopClusterBackup: ADMIN_CHANGE, setBackupDeputy: ADMIN_CHANGE,
-  chooseForBackup: ADMIN_CHANGE, setCertificate: ADMIN_CHANGE,
+  chooseForBackup: ADMIN_CHANGE, setCertificate: ADMIN_CHANGE, setDelegation: ADMIN_CHANGE,
   notifyStatus: ADMIN, addNotify: ADMIN_CHANGE, removeNotify: ADMIN_CHANGE, testNotify: ADMIN,
   upgradeStatus: ADMIN, beginUpgrade: ADMIN_CHANGE, renewWorkers: ADMIN,
   install: ADMIN, previewInstall: ADMIN, borrow: ADMIN, resolveOpen: ADMIN, dropHost: ADMIN,

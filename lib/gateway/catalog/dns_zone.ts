@@ -4,6 +4,7 @@ import { DATACENTER, type Entry, type ListedNode, type Listing, statusOf } from 
 import {
   type Answer,
   type DnsRecord,
+  lowerCase,
   type Name,
   nameOf,
   type Question,
@@ -38,7 +39,7 @@ export class DnsZone {
   }
 
   answer({ name, type: asked }: Question): Reply {
-    const labels = name.map((label) => label.replace(/[A-Z]/g, (letter) => letter.toLowerCase()));
+    const labels = lowerCase(name);
     const zone = labels.pop() ?? "";
     if (!ZONES.includes(zone) || asked === TYPE.AXFR || asked === TYPE.IXFR) return { rcode: RCODE.REFUSED };
     const records = labels.length === 0 ? this.#apex(zone) : this.#below(labels, asked === TYPE.SRV, zone);

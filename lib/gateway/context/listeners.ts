@@ -45,6 +45,8 @@ export interface ListenerGroup extends Omit<Listener, "port"> {
 export class Listeners {
   /** The ports of `[cell.ports]`, on a public node. They stop together with the other listeners. */
   tcp: ListenerGroup | undefined;
+  /** The server of the delegated name, on a public node. */
+  nameServer: (Pick<ListenerGroup, "findings" | "close"> & { leaveAnswers(): Promise<void> }) | undefined;
   /** Notifies when a listener has opened, or `tcp` has changed. */
   readonly opened: Notifier = new Notifier();
   readonly #warnings = new Map<ListenerName, string>();
@@ -73,7 +75,13 @@ export class Listeners {
     return [...this.#warnings].filter(([name]) => !this.#isClosed && !this.#open.has(name))
       .map(([subject, text]): KnownFinding => ({ code: "listener-closed", subject, text })).concat(
         this.tcp?.findings ?? [],
+        this.nameServer?.findings ?? [],
       );
+  }
+
+  /** Whether the gateway that this one replaces may still have its ports. */
+  get hasPredecessor(): boolean {
+    return this.endPredecessor !== undefined;
   }
 
   /**
@@ -122,6 +130,7 @@ export class Listeners {
 
   /** Moves the clients of the public ports to the next gateway, while this one still answers all requests. */
   async stopAccepting(): Promise<void> {
+    await this.nameServer?.leaveAnswers();
     this.#isClosed = true;
     await Promise.all(this.#all().map((listener) => listener.stopAccepting?.()));
   }
@@ -134,7 +143,8 @@ export class Listeners {
   }
 
   #all(): Omit<Listener, "port">[] {
-    return [...this.#open.values().map(({ listener }) => listener), ...this.tcp ? [this.tcp] : []];
+    return [...this.#open.values().map(({ listener }) => listener), this.tcp, this.nameServer]
+      .filter((listener) => listener !== undefined);
   }
 
   #warn(name: ListenerName, text: string): void {

@@ -39,6 +39,7 @@ class FakeAgent {
   services = () => this.#answer([]);
   ports = () => this.#answer([]);
   rules = () => this.#answer([]);
+  zone = () => this.#answer(null);
   sites = () => (this.siteReads++, this.#answer(this.published));
   certificates = (_: PublicGateway, loaded: string) =>
     this.#answer((this.loaded = loaded) === SET.version ? null : SET);

@@ -1,6 +1,6 @@
 import { alignedDelayMs, answerWithin, CellError, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
-import type { GatewayReport, GatewayUpdate, PublicGateway } from "../../service/agent_api/mod.ts";
+import type { GatewayReport, GatewayUpdate, NameServerReport, PublicGateway } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { KEEPALIVE_MS } from "./gateway_updates.ts";
 
@@ -22,6 +22,7 @@ export class AgentFeed {
   #isAbsent = false;
   #isStreaming = false;
   #own: Omit<GatewayReport, "sentAtMs"> = { gateway: null, loaded: "" };
+  #nameServer: NameServerReport | undefined;
   readonly #reportWanted = new Notifier();
   #reportedAtMs = -Infinity;
 
@@ -62,6 +63,13 @@ export class AgentFeed {
   reportPublic(gateway: PublicGateway, loaded: string): void {
     if (Bun.deepEquals(this.#own, { gateway, loaded })) return;
     this.#own = { gateway, loaded };
+    this.#reportWanted.notify();
+  }
+
+  /** Like `reportPublic`, for the name server; undefined while no name is delegated. */
+  reportNameServer(state: NameServerReport | undefined): void {
+    if (Bun.deepEquals(this.#nameServer, state)) return;
+    this.#nameServer = state;
     this.#reportWanted.notify();
   }
 
@@ -123,7 +131,7 @@ export class AgentFeed {
     while (!ended.aborted) {
       const seen = this.#reportWanted.count;
       this.#reportedAtMs = performance.now();
-      yield { ...this.#own, sentAtMs: this.#reportedAtMs };
+      yield { ...this.#own, ...this.#nameServer && { nameServer: this.#nameServer }, sentAtMs: this.#reportedAtMs };
       await new Notifier().after(0, ended, REPORT_GAP_MS);
       await holdsWithin(Infinity, () => this.#isAnswered(), { changed: this.changed, signal: ended });
       await this.#reportWanted.after(seen, ended);

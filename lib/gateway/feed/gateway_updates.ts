@@ -9,6 +9,7 @@ import type {
   HttpSite,
   PortRoute,
   PublicGateway,
+  PublicZone,
   SiteRules,
 } from "../../service/agent_api/mod.ts";
 
@@ -28,7 +29,9 @@ export interface FeedSource extends Pick<AgentMethods, "members" | "discover" | 
   rules(): Promise<SiteRules[]>;
   /** Returns null if the gateway has loaded the current certificates. */
   certificates(gateway: PublicGateway, loaded: string): Promise<CertificateSet | null>;
-  /** These notify when the sites or the certificates may have changed. */
+  /** Like `sites`. Returns null if no name is delegated. */
+  zone(report: GatewayReport): Promise<PublicZone | null>;
+  /** These notify when the sites, the zone or the certificates may have changed. */
   readonly changes: readonly Notifier[];
 }
 
@@ -133,15 +136,17 @@ class UpdateStream {
   async #readRoutes(): Promise<void> {
     if (this.#report === undefined) return;
     const { gateway, loaded, sentAtMs } = this.#report;
-    const [sites, rules, ports, certificates] = await Promise.allSettled([
+    const [sites, rules, ports, certificates, zone] = await Promise.allSettled([
       this.source.sites(),
       this.source.rules(),
       gateway && this.source.ports(),
       gateway && this.source.certificates(gateway, loaded),
+      gateway && this.source.zone(this.#report),
     ]);
     if (sites.status === "fulfilled") this.#queue("sites", sites.value);
     if (rules.status === "fulfilled") this.#queue("rules", rules.value);
     if (ports.status === "fulfilled" && ports.value) this.#queue("ports", ports.value);
+    if (zone.status === "fulfilled" && gateway) this.#queue("zone", zone.value);
     if (certificates.status === "fulfilled" && certificates.value !== null) {
       this.#queue("certificates", certificates.value);
     }

@@ -2,10 +2,11 @@ import type { Gateway } from "../context/mod.ts";
 import type { SiteServing } from "../http/mod.ts";
 import { PublicPort } from "../port/mod.ts";
 import { CertificateFeed } from "./certificate_feed.ts";
+import { NameServer } from "./name_server.ts";
 import { PublicRequests } from "./public_requests.ts";
 import { TcpPorts } from "./tcp_ports.ts";
 
-/** Opens the two public listeners, and the ports of `[cell.ports]`. */
+/** Opens the two public listeners, the ports of `[cell.ports]`, and port 53 if a name is delegated. */
 export async function servePublic(gateway: Gateway, serving: SiteServing): Promise<Pick<TcpPorts, "busyClients">> {
   const tcp = gateway.listeners.tcp = new TcpPorts(gateway);
   const feed = new CertificateFeed(gateway, tcp);
@@ -20,6 +21,8 @@ export async function servePublic(gateway: Gateway, serving: SiteServing): Promi
   });
   await gateway.listeners.open("public_http", (address) => PublicPort.open(address, requests.http));
   await tcp.start();
+  const nameServer = gateway.listeners.nameServer = new NameServer(gateway, () => []);
+  nameServer.start();
   await feed.reportListeners();
   return tcp;
 }

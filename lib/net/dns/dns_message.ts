@@ -2,7 +2,19 @@
 import { ifWellFormed, MalformedError, packIp } from "../../base/mod.ts";
 
 /** The record and question types that this server knows. */
-export const TYPE = { A: 1, NS: 2, CNAME: 5, SOA: 6, AAAA: 28, SRV: 33, OPT: 41, IXFR: 251, AXFR: 252, ANY: 255 };
+export const TYPE = {
+  A: 1,
+  NS: 2,
+  CNAME: 5,
+  SOA: 6,
+  TXT: 16,
+  AAAA: 28,
+  SRV: 33,
+  OPT: 41,
+  IXFR: 251,
+  AXFR: 252,
+  ANY: 255,
+};
 
 /** Response codes. BADVERS has its upper bits in the OPT record. */
 export const RCODE = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5, BADVERS: 16 };
@@ -17,6 +29,9 @@ const NAME_BYTES_MAX = 255;
 const LABEL_BYTES_MAX = 63;
 const POINTER = 0xc000;
 const POINTER_OFFSET_MAX = 0x3fff;
+const TEXT_BYTES_MAX = 255;
+/** The flag of EDNS that asks for DNSSEC. A reply repeats it, also for a zone without signatures (RFC 3225, 3). */
+const DNSSEC_OK = 0x8000;
 const CLASS = { IN: 1, ANY: 255 };
 const FLAG = {
   response: 0x8000,
@@ -30,10 +45,11 @@ const FLAG = {
 /** A name as its labels, from the left. Each character is one byte. */
 export type Name = readonly string[];
 
-/** A record without its name. Its time to live is always 0. */
+/** A record without its name and its time to live. */
 export type RecordData =
   | { readonly type: "A" | "AAAA"; readonly address: string }
   | { readonly type: "NS" | "CNAME"; readonly target: Name }
+  | { readonly type: "TXT"; readonly text: string }
   | { readonly type: "SRV"; readonly port: number; readonly target: Name }
   | { readonly type: "SOA"; readonly server: Name; readonly mailbox: Name; readonly serial: number };
 
@@ -60,6 +76,8 @@ export interface Query {
   readonly question?: Question;
   /** The largest datagram that the client takes; absent without EDNS. */
   readonly payloadBytes?: number;
+  /** Whether the client has set the DO flag of EDNS. @default false */
+  readonly wantsDnssec?: boolean;
   /**
    * The error code to reply with if the query is malformed or unsupported; absent if the question should be looked up.
    */
@@ -73,6 +91,10 @@ export interface Reply {
   readonly authority?: DnsRecord;
   /** Whether the server also resolves other names. @default false */
   readonly isRecursive?: boolean;
+  /** How long a resolver may keep the records, or the fact that there are none. @default 0 */
+  readonly ttlSeconds?: number;
+  /** Whether the client has to ask again over TCP. @default only if the answers do not fit */
+  readonly isTruncated?: boolean;
 }
 
 /**
@@ -92,21 +114,25 @@ function readSections(reader: MessageReader): Omit<Query, "id" | "flags"> {
   if (reader.uint16() !== 1) throw new MalformedError("a query has one question");
   const records = reader.uint16() + reader.uint16() + reader.uint16();
   const question = { name: reader.name(), type: reader.uint16(), class: reader.uint16() };
-  let edns: { payloadBytes: number; version: number } | undefined;
+  let edns: { payloadBytes: number; version: number; flags: number } | undefined;
   for (let index = 0; index < records; index++) {
     const isRoot = reader.skipName();
     const type = reader.uint16();
     const payloadBytes = reader.uint16();
     const version = reader.uint16() & 0xff;
-    reader.uint16();
+    const flags = reader.uint16();
     reader.skip(reader.uint16());
     if (type !== TYPE.OPT) continue;
     if (edns !== undefined || !isRoot) {
       throw new MalformedError("a query has at most one OPT record, named by the root");
     }
-    edns = { payloadBytes: Math.max(payloadBytes, PLAIN_BYTES_MAX), version };
+    edns = { payloadBytes: Math.max(payloadBytes, PLAIN_BYTES_MAX), version, flags };
   }
-  const query = { question, ...(edns && { payloadBytes: edns.payloadBytes }) };
+  const query = {
+    question,
+    ...edns && { payloadBytes: edns.payloadBytes },
+    ...edns && (edns.flags & DNSSEC_OK) !== 0 && { wantsDnssec: true },
+  };
   if (edns !== undefined && edns.version !== 0) return { ...query, refusal: RCODE.BADVERS };
   return question.class === CLASS.IN || question.class === CLASS.ANY ? query : { ...query, refusal: RCODE.REFUSED };
 }
@@ -177,19 +203,19 @@ export function writeReply(query: Query, reply: Reply, bytesMax: number): Uint8A
 
 function writeMessage(
   query: Query,
-  { rcode, answers: all = [], authority, isRecursive }: Reply,
+  { rcode, answers: all = [], authority, isRecursive, ttlSeconds = 0, isTruncated }: Reply,
   count: number,
 ): Uint8Array {
-  const { id, flags, question, payloadBytes } = query;
+  const { id, flags, question, payloadBytes, wantsDnssec } = query;
   const answers = all.slice(0, count);
   const additional = answers.flatMap((answer) => answer.additional ?? []);
   const isAuthoritative = rcode === RCODE.NOERROR || rcode === RCODE.NXDOMAIN;
-  const writer = new MessageWriter();
+  const writer = new MessageWriter(ttlSeconds);
   writer.uint16(
     id,
     FLAG.response | flags & (FLAG.opcode | FLAG.recursionDesired) | rcode & 0xf |
       (isRecursive ? FLAG.recursionAvailable : 0) |
-      (isAuthoritative ? FLAG.authoritative : 0) | (count < all.length ? FLAG.truncated : 0),
+      (isAuthoritative ? FLAG.authoritative : 0) | (isTruncated || count < all.length ? FLAG.truncated : 0),
     Number(question !== undefined),
     answers.length,
     Number(authority !== undefined),
@@ -198,7 +224,9 @@ function writeMessage(
   if (question !== undefined) writer.name(question.name).uint16(question.type, question.class);
   for (const answer of answers) writer.record(question!.name, answer);
   for (const record of authority ? [authority, ...additional] : additional) writer.record(record.name, record);
-  if (payloadBytes !== undefined) writer.name([]).uint16(TYPE.OPT, UNFRAGMENTED_BYTES_MAX, rcode >> 4 << 8, 0, 0);
+  if (payloadBytes !== undefined) {
+    writer.name([]).uint16(TYPE.OPT, UNFRAGMENTED_BYTES_MAX, rcode >> 4 << 8, wantsDnssec ? DNSSEC_OK : 0, 0);
+  }
   return Uint8Array.from(writer.bytes);
 }
 
@@ -206,6 +234,8 @@ class MessageWriter {
   readonly bytes: number[] = [];
   /** The offsets of names that later ones can point to. */
   readonly #written = new Map<string, number>();
+
+  constructor(private readonly ttlSeconds: number) {}
 
   uint16(...values: number[]): this {
     for (const value of values) this.bytes.push(value >> 8 & 0xff, value & 0xff);
@@ -226,7 +256,7 @@ class MessageWriter {
   }
 
   record(name: Name, record: RecordData): void {
-    this.name(name).uint16(TYPE[record.type], CLASS.IN, 0, 0, 0);
+    this.name(name).uint16(TYPE[record.type], CLASS.IN, this.ttlSeconds >>> 16, this.ttlSeconds, 0);
     const start = this.bytes.length;
     this.#data(record);
     const length = this.bytes.length - start;
@@ -242,14 +272,20 @@ class MessageWriter {
       case "NS":
       case "CNAME":
         return this.name(record.target);
+      case "TXT":
+        for (let at = 0; at === 0 || at < record.text.length; at += TEXT_BYTES_MAX) {
+          const piece = record.text.slice(at, at + TEXT_BYTES_MAX);
+          this.#text(String.fromCharCode(piece.length) + piece);
+        }
+        return;
       case "SRV":
         // Priority and weight are 1. RFC 2782 forbids a pointer in the target.
         return this.uint16(1, 1, record.port).name(record.target, false);
       case "SOA":
         this.name(record.server).name(record.mailbox).uint16(record.serial >>> 16, record.serial);
         // Write the SOA's refresh, retry and expiry times, which matter only to secondary DNS servers, and there are
-        // none. The last field, the TTL of negative answers, is 0 s.
-        return this.uint16(0, 3600, 0, 600, 0, 43200, 0, 0);
+        // none. The last field is the TTL of negative answers.
+        return this.uint16(0, 3600, 0, 600, 0, 43200, this.ttlSeconds >>> 16, this.ttlSeconds);
     }
   }
 
@@ -264,6 +300,16 @@ export function nameOf(text: string): Name | undefined {
   const fits = text.length + 2 <= NAME_BYTES_MAX &&
     labels.every(({ length }) => length > 0 && length <= LABEL_BYTES_MAX);
   return fits ? labels : undefined;
+}
+
+/** Lowers the letters of ASCII, which are the only ones that DNS takes for equal in both cases (RFC 4343). */
+export function lowerCase(name: Name): string[] {
+  return name.map((label) => label.replace(/[A-Z]/g, (letter) => letter.toLowerCase()));
+}
+
+/** Writes a query that does not ask for recursion. */
+export function writeQuery(id: number, name: Name, type: number): Uint8Array {
+  return Uint8Array.from(new MessageWriter(0).uint16(id, 0, 1, 0, 0, 0).name(name).uint16(type, CLASS.IN).bytes);
 }
 
 /** Puts its length before a message, for TCP. */

@@ -12,6 +12,7 @@ import {
   UNFRAGMENTED_BYTES_MAX,
   writeReply,
 } from "./dns_message.ts";
+import type { ReplyRate } from "./reply_rate.ts";
 
 /** The maximum number of TCP connections. A further one closes the connection that has been idle longest. */
 export const DNS_CONNECTIONS_MAX = 256;
@@ -58,14 +59,23 @@ export interface DnsListener {
   close(): void;
 }
 
-/** Serves DNS on one port, over UDP and TCP. `forward` gets the questions for which `resolve` has no reply. */
+/** The options of `listenDns`. */
+export interface DnsOptions {
+  /** Gets the questions for which `resolve` has no reply. @default they fail */
+  readonly forward?: Forward | undefined;
+  /** The limit of a server that the internet reaches. Its datagrams also have at most 512 bytes. @default no limit */
+  readonly rate?: ReplyRate;
+}
+
+/** Serves DNS on one port, over UDP and TCP. A promise that `resolve` returns must not reject. */
 export async function listenDns(
   address: ListenAddress,
-  resolve: (question: Question) => Reply | undefined,
-  forward?: Forward,
+  resolve: (question: Question) => Reply | Promise<Reply> | undefined,
+  { forward, rate }: DnsOptions = {},
 ): Promise<DnsListener> {
   const over = (transport: "udp" | "tcp"): Respond => (query, bytes, bytesMax) => {
     const reply = query.refusal === undefined ? resolve(query.question!) : { rcode: query.refusal };
+    if (reply instanceof Promise) return reply.then((late) => writeReply(query, late, bytesMax));
     if (reply !== undefined) return writeReply(query, reply, bytesMax);
     // The socket reuses its buffer.
     return Promise.resolve(forward?.(Uint8Array.from(bytes), transport))
@@ -74,7 +84,7 @@ export async function listenDns(
   for (let tries = 1;; tries++) {
     const tcp = listenTcp(address, over("tcp"));
     try {
-      const udp = await listenUdp({ host: address.host, port: tcp.port }, over("udp"));
+      const udp = await listenUdp({ host: address.host, port: tcp.port }, over("udp"), rate);
       return { port: tcp.port, close: () => [tcp, udp].forEach((listener) => listener.close()) };
     } catch (error) {
       await tcp.close();
@@ -83,7 +93,7 @@ export async function listenDns(
   }
 }
 
-async function listenUdp({ host, port }: ListenAddress, respond: Respond): Promise<DnsListener> {
+async function listenUdp({ host, port }: ListenAddress, respond: Respond, rate?: ReplyRate): Promise<DnsListener> {
   const waiting: Datagram[] = [];
   let inThisTurn = 0;
   const receive = (datagram: Datagram): void => {
@@ -98,8 +108,12 @@ async function listenUdp({ host, port }: ListenAddress, respond: Respond): Promi
   const answer = ({ bytes, from, fromPort }: Datagram): void => {
     const query = readQuery(bytes);
     if (query === undefined) return;
-    const pathBytes = isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
-    const reply = respond(query, bytes, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
+    const verdict = rate?.judge(from, performance.now()) ?? "answer";
+    if (verdict === "drop") return;
+    const pathBytes = rate ? PLAIN_BYTES_MAX : isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
+    const reply = verdict === "truncate"
+      ? writeReply(query, { rcode: RCODE.NOERROR, isTruncated: true }, pathBytes)
+      : respond(query, bytes, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
     if (reply instanceof Promise) void reply.then((late) => listener.sendNow(late, fromPort, from));
     else listener.sendNow(reply, fromPort, from);
   };

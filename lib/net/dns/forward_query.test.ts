@@ -21,7 +21,7 @@ test.each(["udp", "tcp"] as const)(
     cleanup.defer(() => outer.close());
     const own = ({ name }: { name: readonly string[] }): Reply | undefined =>
       name[0] === "db" ? replyWith("10.0.2.128") : undefined;
-    const inner = await listenDns({ host, port: 0 }, own, forwardTo({ host, port: outer.port }));
+    const inner = await listenDns({ host, port: 0 }, own, { forward: forwardTo({ host, port: outer.port }) });
     cleanup.defer(() => inner.close());
     const ask = forwardTo({ host, port: inner.port });
     const addresses = ["db", "other"].map(async (name) =>

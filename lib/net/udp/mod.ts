@@ -22,4 +22,4 @@
  */
 export type { DatagramSocket } from "./datagram_socket.ts";
 export { openDatagramSocket } from "./open_datagram_socket.ts";
-export { SecondAddressSockets } from "./second_addresses.ts";
+export { defaultSourceOf, machineAddresses, SecondAddressSockets } from "./second_addresses.ts";

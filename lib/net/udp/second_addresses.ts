@@ -119,7 +119,8 @@ function familiesOf(host: string, isIpv6Only: boolean): (keyof typeof OUTSIDE)[]
   return isIpv6Only ? ["IPv6"] : ["IPv4", "IPv6"];
 }
 
-function machineAddresses(): MachineAddress[] {
+/** The addresses of this machine, without loopback and link-local ones. */
+export function machineAddresses(): MachineAddress[] {
   try {
     return Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
       // Strip the suffix of an interface alias, as in "eth0:1".
@@ -132,7 +133,7 @@ function machineAddresses(): MachineAddress[] {
 }
 
 /** Returns the source address of the default route; undefined if there is no such route. */
-async function defaultSourceOf(family: keyof typeof OUTSIDE): Promise<string | undefined> {
+export async function defaultSourceOf(family: keyof typeof OUTSIDE): Promise<string | undefined> {
   const hostname = family === "IPv4" ? "0.0.0.0" : "::";
   try {
     const socket = await Bun.udpSocket({ hostname, connect: { hostname: OUTSIDE[family], port: DISCARD_PORT } });

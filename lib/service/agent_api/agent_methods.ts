@@ -4,6 +4,7 @@ import type { AppsApi } from "./apps_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { DatabasesApi } from "./databases_api.ts";
 import type { DataGateApi } from "./data_gate_api.ts";
+import type { DelegationApi } from "./delegation_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
 import type { GatewayFeedApi } from "./gateway_feed_api.ts";
 import type { EventsApi } from "./events_api.ts";
@@ -74,6 +75,7 @@ export type AgentMethods =
   & ReadingsApi
   & SitesApi
   & DomainsApi
+  & DelegationApi
   & GatewayFeedApi
   & NotifyApi
   & RunsApi

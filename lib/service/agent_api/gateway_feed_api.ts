@@ -1,5 +1,6 @@
 /** The stream from the agent to the gateways of its node: part of `AgentMethods`. */
 import type { CatalogInstance, Member } from "./cluster_api.ts";
+import type { NameServerReport, PublicZone } from "./delegation_api.ts";
 import type { CertificateSet, PublicGateway } from "./domains_api.ts";
 import type { HttpSite, PortRoute } from "./sites_api.ts";
 
@@ -11,6 +12,8 @@ export interface GatewayReport {
   gateway: PublicGateway | null;
   /** The version of the certificates that the gateway serves; empty until it has tried to open its listeners. */
   loaded: string;
+  /** Absent unless the gateway has heard of a delegated name. */
+  nameServer?: NameServerReport;
 }
 
 /** The nodes and services that a gateway shows and calls. */
@@ -39,6 +42,8 @@ export interface GatewayUpdate {
   sites?: HttpSite[];
   rules?: SiteRules[];
   ports?: PortRoute[];
+  /** Only for a public gateway; null if no name is delegated. */
+  zone?: PublicZone | null;
   /** Only for a public gateway that has not loaded them. */
   certificates?: CertificateSet;
   /** Why the agent cannot read the certificates; empty if it can. */

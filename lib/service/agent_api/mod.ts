@@ -27,6 +27,7 @@ export * from "./bundle_api.ts";
 export * from "./cluster_api.ts";
 export type * from "./cluster_backup_api.ts";
 export type * from "./data_transfer_api.ts";
+export type * from "./delegation_api.ts";
 export type * from "./domains_api.ts";
 export type * from "./data_gate_api.ts";
 export type * from "./events_api.ts";

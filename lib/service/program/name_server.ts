@@ -13,7 +13,7 @@ export async function serveUsedNames(container: Container): Promise<void> {
 export async function serveNames({ hosts, outbound }: NameSources, port = 0): Promise<number> {
   const resolve = (question: Question): Reply | undefined =>
     replyFrom(hosts, question) ?? (outbound === undefined ? { rcode: RCODE.NXDOMAIN } : undefined);
-  return (await listenDns({ host: NAME_SERVER, port }, resolve, outbound && forwardTo(outbound))).port;
+  return (await listenDns({ host: NAME_SERVER, port }, resolve, { forward: outbound && forwardTo(outbound) })).port;
 }
 
 /** Undefined for a name that is not among `hosts`. */
