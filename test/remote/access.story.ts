@@ -20,7 +20,7 @@ const words = (text: string): string[] => text.trim().split(/\s+/);
 /** What each level may call, written down apart from the agent's table: whatever it names, and for its own services. */
 const VIEW_ANY = words(`cluster members capacity nodeExposures intermittentNodes usage tunnel status fleet instances
   readings discover watch services sites publicPorts appMembers packagedApps serviceImports ownedData origins sandboxes
-  findings history publicNode speciesSchema eventParties schedules eventsStatus delayedStatus logNames`);
+  findings history delegation publicNode speciesSchema eventParties schedules eventsStatus delayedStatus logNames`);
 const VIEW_OWN = words(`logs logsWithRequests requestLines kept whereabouts keptFailure releases releaseCommit guards
   scaling sandboxWarnings follow followKept gap endsForPort portNews offerNews dataStatus waitingApp speciesUse
   copyReceivedAt listRuns look searchLogs`);
@@ -130,6 +130,7 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     ["ann", "rm posts"],
     ["ann", "backup vps.backup"],
     ["ann", "access rm vic"],
+    ["ann", "domains delegate edge.example.com"],
     ["ci", "deploy shop"],
     ["ci", "exec orders -- true"],
     ["ci", "secret set posts TOKEN --new --stage pr-1"],
