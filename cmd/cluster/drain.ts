@@ -1,4 +1,4 @@
-import type { DrainProgress, KeptService } from "../../lib/service/agent_api/mod.ts";
+import type { Delegation, DrainProgress, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, holdsWithin, LEAVE_ANSWERS_MS, MS, nameList, UsageError } from "../../lib/base/mod.ts";
 import { STORE } from "../../lib/store/client/mod.ts";
@@ -66,25 +66,26 @@ export function command(program: Program): AnyCommand {
         throw new CellError("FAILED_PRECONDITION", `draining ${name}: ${problem}.\n${advice}`);
       }
       if (problem) warn([problem]);
-      const delegated = wasPublic ? (await delegationOf(agent))?.name : undefined;
-      if (delegated !== undefined && !detach) await leaveAnswers(agent, name, delegated);
+      const delegation = wasPublic ? await delegationAfterDrain(agent, detach === true) : null;
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
       // Leave the Raft store out of the warning about services that stay, if the drain has already checked it for
       // services with replicated data. Its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (json) await printJson({ node: name, isDrained: remaining.length === 0, remaining, staying });
       warn(stayingWarnings(name, staying, services));
-      if (wasPublic && delegated === undefined && !byHand.includes("gateway")) {
+      if (delegation?.nodes.some(({ isServing }) => isServing)) return;
+      if (wasPublic && !byHand.includes("gateway")) {
         warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);
-      }
+      } else if (delegation) warn([`no other public node serves, so ${delegation.name} still leads to ${name}`]);
     });
 }
 
 /** Waits until resolvers have forgotten a public node, because the user may switch it off next. */
-async function leaveAnswers(agent: AgentClient, node: string, delegated: string): Promise<void> {
+async function delegationAfterDrain(agent: AgentClient, isDetached: boolean): Promise<Delegation | null> {
+  const delegation = await delegationOf(agent);
+  if (delegation === null || isDetached) return delegation;
   await holdsWithin(2 * LEAVE_ANSWERS_MS, async () => !(await agent.delegation())?.isAwaited, { intervalMs: POLL_MS });
-  if ((await agent.delegation())?.nodes.some(({ isServing }) => isServing)) return;
-  warn([`no other public node serves, so ${delegated} still leads to ${node}`]);
+  return await agent.delegation();
 }
 
 /** Names the services that a drain leaves on `node`. Only the cluster's can be moved, and not a node's own. */

@@ -101,10 +101,19 @@ describe.skipIf(lacksDnsStage())("a delegated name", () => {
     },
   );
 
-  test.each(["example.com", "xedge.example.com", ". NS", "gateway.service.cell", "vps.node.cell", "version.bind CH TXT"])(
+  test.each([
+    "example.com",
+    "xedge.example.com",
+    ". NS",
+    "gateway.service.cell",
+    "vps.node.cell",
+    "version.bind CH TXT",
+  ])(
     "%s is refused, without recursion",
     async (question) => {
-      expect(await dig(`+recurse ${question}`)).toMatch(/status: REFUSED.*\n.*flags: qr rd; QUERY: 1, ANSWER: 0, AUTHORITY: 0/);
+      expect(await dig(`+recurse ${question}`)).toMatch(
+        /status: REFUSED.*\n.*flags: qr rd; QUERY: 1, ANSWER: 0, AUTHORITY: 0/,
+      );
     },
   );
 
@@ -138,6 +147,22 @@ describe.skipIf(lacksDnsStage())("a delegated name", () => {
     const health = await stage.home.node("vps").cell(["health"]);
     expect(health.stdout + health.stderr).toContain(taken);
     await other.kill();
+    await until(async () => await dig(`+short ${ZONE}`) === `${TRANSLATED_VPS_ADDRESS}\n`, "the gateway's answer");
+  });
+
+  test("a normal user needs the capability that the unit of cell setup grants, and no more", async () => {
+    const vps = stage.home.node("vps");
+    await vps.ok(["down"]);
+    await stage.runOn("vps", ["sh", "-c", "echo 80 > /proc/sys/net/ipv4/ip_unprivileged_port_start"]);
+    await vps.up();
+    const reason = "may not open ports below 1024. See cell health there";
+    await until(async () => (await stage.delegate(ZONE)).stderr.includes(reason), "the reason");
+    await vps.ok(["down"]);
+    const [nsenter, network] = vps.command;
+    const user = ["--reuid=65534", "--regid=65534", "--clear-groups"];
+    const grant = ["--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service"];
+    const command = [nsenter!, network!, "setpriv", ...user, ...grant, vps.command.at(-1)!];
+    await vps.ok(["up"], { command, env: { CELL_LOW_PORTS: "gateway" } });
     await until(async () => await dig(`+short ${ZONE}`) === `${TRANSLATED_VPS_ADDRESS}\n`, "the gateway's answer");
   });
 });

@@ -74,6 +74,17 @@ describe.skipIf(lacksDnsStage())("a site on a delegated name", () => {
     expect(failuresSince(sinceMs)).toEqual([]);
   });
 
+  test("if all public nodes are drained, each still answers with itself", async () => {
+    const sinceMs = Date.now();
+    const ann = stage.home.node("ann");
+    await ann.ok(["drain", "vps"]);
+    expect((await ann.ok(["drain", "vps2"])).stderr).toContain(`no other public node serves, so ${ZONE} still leads`);
+    expect(await answerOf("vps2")).toEqual([ADDRESSES.vps2]);
+    for (const machine of PUBLIC) await ann.ok(["drain", machine, "--undo"]);
+    await untilBothServe();
+    expect(failuresSince(sinceMs)).toEqual([]);
+  });
+
   test("a reboot without a drain fails no request", async () => {
     const sinceMs = Date.now();
     await stage.home.shutDown("vps2");
@@ -93,6 +104,18 @@ describe.skipIf(lacksDnsStage())("a site on a delegated name", () => {
     expect(failuresSince(sinceMs)).toEqual([]);
   });
 
+  test("a drain that takes the cluster's gateway off a node fails no request", async () => {
+    const sinceMs = Date.now();
+    const vps2 = stage.home.node("vps2");
+    await vps2.ok(["deploy", "gateway", "--keep", "every-node"]);
+    const { stderr } = await vps2.ok(["drain", "vps2"]);
+    expect(stderr).not.toContain("out of DNS");
+    await until(async () => await stage.runOn("vps2", ["ss", "-Hlnt", "sport = :443"]) === "", "port 443 to close");
+    await vps2.ok(["drain", "vps2", "--undo"]);
+    await untilBothServe();
+    expect(failuresSince(sinceMs)).toEqual([]);
+  });
+
   test("after a public node has lost its power, every new request soon succeeds, with nobody's help", async () => {
     await until(() => visitsSince(0).at(-1)!.address === ADDRESSES.vps, "visitors at the node that will die");
     const cutAtMs = Date.now();
@@ -105,11 +128,5 @@ describe.skipIf(lacksDnsStage())("a site on a delegated name", () => {
     console.log(`the last failed request began ${outageMs} ms after the power cut`);
     if (IS_SOAK) expect(outageMs).toBeLessThan(30_000);
     expect(new Set(visitsSince(lastBadMs() + 1).map(({ address }) => address))).toEqual(new Set([ADDRESSES.vps2]));
-  });
-
-  test("the last node that serves still answers with itself when it is drained", async () => {
-    const { stderr } = await stage.home.node("vps2").ok(["drain", "vps2"]);
-    expect(stderr).toContain(`no other public node serves, so ${ZONE} still leads to vps2`);
-    expect(await answerOf("vps2")).toEqual([ADDRESSES.vps2]);
   });
 });

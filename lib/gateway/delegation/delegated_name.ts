@@ -14,7 +14,7 @@ import {
 /** A node has one statement of each type. */
 const KEY = "zone";
 const WITHDRAWN = new Uint8Array();
-/** Keeps a statement within the room of a payload. `cell health` has the whole text. */
+/** Keeps a statement within the room of a payload. */
 const PROBLEM_LENGTH_MAX = 160;
 
 type Node = Pick<MemberNode, "id" | "name" | "isLive" | "isSuspect" | "startedAtMs">;
@@ -152,7 +152,7 @@ export class DelegatedName {
       startedAtMs: self.startedAtMs,
       addresses: this.#addresses,
       isServing: isWilling && this.#addresses.length > 0 && reports.some(isReady),
-      problem: problem?.replace(/[^ -~]|["\\]/g, "?").slice(0, PROBLEM_LENGTH_MAX) ?? null,
+      problem: problem && shortened(problem),
     };
   }
 
@@ -180,6 +180,13 @@ export class DelegatedName {
 /** The name of a node's server stands beside the delegated name, because few DNS providers can publish glue. */
 function nameServerOf(address: string, name: string): string {
   return `ns-${address.replace(/[.:]/g, "-").replace(/-$/, "-0")}${name.slice(name.indexOf("."))}`;
+}
+
+/** Cuts a long text after its first sentence, because half of a suggested command would do harm. */
+function shortened(problem: string): string {
+  const text = problem.replace(/[^ -~]|["\\]/g, "?");
+  if (text.length <= PROBLEM_LENGTH_MAX) return text;
+  return `${text.split(". ")[0]!.slice(0, PROBLEM_LENGTH_MAX)}. See cell health there`;
 }
 
 function isReady({ gateway, loaded, nameServer }: GatewayReport): boolean {
