@@ -1,4 +1,5 @@
 import { holdsWithin, LEAVE_ANSWERS_MS, logFailure, Notifier, SECOND } from "../../base/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
 import type { Fleet } from "../../fleet/mod.ts";
 import { DELEGATED_NAME, DelegatedName, PUBLIC_ADDRESSES, publicAddressesOf } from "../../gateway/delegation/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
@@ -11,6 +12,7 @@ import type { Part } from "./lifecycle.ts";
 /** The parts of the agent that the delegated name needs. */
 export interface DelegationAdapterOptions {
   readonly local: LocalServices;
+  readonly cluster: Cluster;
   readonly fleet: Fleet;
   readonly settings: NodeSettings;
   log(line: string): void;
@@ -27,10 +29,14 @@ export class DelegationAdapter implements DelegationApi {
   #timer: Timer | undefined;
 
   constructor(private readonly options: DelegationAdapterOptions) {
-    const { local, fleet, settings } = options;
+    const { local, cluster, fleet, settings } = options;
     this.#delegated = new DelegatedName({
       view: () => fleet.ended.aborted ? undefined : fleet.view,
-      nodes: () => fleet.nodes(),
+      nodes() {
+        // The fleet's members keep a suspicion that gossip has dropped, so a healthy node would stay out of the answers.
+        const silent = (cluster.network?.remoteNodes.instances("gateway") ?? []).filter(({ isSilent }) => isSilent);
+        return fleet.nodes().map((node) => ({ ...node, isSuspect: silent.some(({ nodeId }) => nodeId === node.id) }));
+      },
       isPublic: () => hasPublicGateway(local, settings),
       addresses: (listenHost) =>
         publicAddressesOf({
