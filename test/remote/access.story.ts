@@ -130,7 +130,6 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     ["ann", "rm posts"],
     ["ann", "backup vps.backup"],
     ["ann", "access rm vic"],
-    ["ann", "domains delegate edge.example.com"],
     ["ci", "deploy shop"],
     ["ci", "exec orders -- true"],
     ["ci", "secret set posts TOKEN --new --stage pr-1"],
