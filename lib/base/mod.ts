@@ -102,7 +102,7 @@ export { mapConcurrent } from "./map_concurrent.ts";
 export { backoffMs } from "./backoff.ts";
 export { AGENT_KEY_PREFIX, LEASE_MS, LEASE_MS_MIN, type LeaseTiming, leaseTiming } from "./lease_timing.ts";
 export { LineQuota } from "./line_quota.ts";
-export { isLocalName, wildcardOf } from "./host_names.ts";
+export { isLocalName, isWildcard, wildcardOf } from "./host_names.ts";
 export { parseRetryAfterMs } from "./parse_retry_after.ts";
 export * from "./stage_names.ts";
 export {

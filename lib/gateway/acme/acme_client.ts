@@ -18,6 +18,8 @@ const TOKEN = /^[\w-]{1,256}$/;
 export interface PendingOrder {
   readonly url: string;
   readonly key: string;
+  /** Whether the DNS challenge proves the name, instead of the HTTP challenge. */
+  readonly isByDns?: boolean;
 }
 
 /** When the authority wants a certificate renewed, and when to ask again. */
@@ -123,13 +125,13 @@ class AcmeOrders implements Orders {
 
   async complete(
     host: string,
-    { url, key }: PendingOrder,
+    { url, key, isByDns }: PendingOrder,
     publish: (keyAuthorization: string) => Promise<void>,
   ): Promise<string> {
     let order = await this.account.post<OrderJson>(url);
     if (order.json.status === "pending" || order.json.status === "invalid") {
       // An order for one name has one authorization.
-      await this.#authorize(order.json.authorizations?.[0], publish);
+      await this.#authorize(order.json.authorizations?.[0], isByDns ? "dns-01" : "http-01", publish);
       order = await this.#pollWhile(["pending"], url, await this.account.post<OrderJson>(url));
     }
     if (order.json.status === "ready") {
@@ -140,14 +142,14 @@ class AcmeOrders implements Orders {
     return (await this.account.post(json.certificate)).text;
   }
 
-  async #authorize(url: unknown, publish: (keyAuthorization: string) => Promise<void>): Promise<void> {
+  async #authorize(url: unknown, type: "http-01" | "dns-01", publish: (keyAuthorization: string) => Promise<void>): Promise<void> {
     const challengeOf = ({ json }: AcmeResponse<AuthorizationJson>) =>
-      [json.challenges].flat().find((one) => one?.type === "http-01");
+      [json.challenges].flat().find((one) => one?.type === type);
     let authorization = await this.account.post<AuthorizationJson>(url);
     if (authorization.json.status === "pending") {
       const challenge = challengeOf(authorization);
       if (typeof challenge?.token !== "string" || !TOKEN.test(challenge.token)) {
-        throw new AcmeError({ detail: "it offers no HTTP-01 challenge" }, "invalid");
+        throw new AcmeError({ detail: `it offers no ${type.toUpperCase()} challenge` }, "invalid");
       }
       await publish(this.account.keyAuthorization(challenge.token));
       const { retryAfterMs } = challenge.status === "pending"

@@ -1,6 +1,6 @@
 /**
- * A client of ACME (RFC 8555) with HTTP-01 challenges and renewal information (ARI, RFC 9773). It stores nothing and decides
- * nothing: `certificates/` says when to order.
+ * A client of ACME (RFC 8555) with HTTP-01 and DNS-01 challenges, and renewal information (ARI, RFC 9773). It stores nothing and
+ * decides nothing: `certificates/` says when to order, and by which challenge.
  *
  * `acme_transport.ts` makes bounded requests, `acme_account.ts` signs them, and `acme_client.ts` takes an order through its steps.
  * **An order can be resumed** at any step from its URL and its key, also on another node.

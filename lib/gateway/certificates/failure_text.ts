@@ -1,12 +1,23 @@
 import { errorCode, shortened, toCellError } from "../../base/mod.ts";
 import { AcmeError } from "../acme/mod.ts";
+import { challengeAdvice } from "./dns_challenge.ts";
 
 /** Matches the errors for a name without a DNS address, which some authorities report as a failed connection. */
 const NO_ADDRESS = /could not resolve|no such host|NXDOMAIN|no valid (?:A|IP)/i;
 
-/** Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. */
-export function failureText(error: unknown, host: string, authorityUrl: string): string {
-  if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl)} (${error.message})`;
+/** The types of errors with which a DNS challenge fails if its TXT record is not found. */
+const NO_TEXT = ["dns", "unauthorized", "incorrectResponse"];
+
+/**
+ * Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. `zone` is
+ * the delegated name if the order has used the DNS challenge.
+ */
+export function failureText(error: unknown, host: string, authorityUrl: string, zone?: string): string {
+  if (error instanceof AcmeError) {
+    const lacksText = zone !== undefined && error.status === "invalid" && NO_TEXT.includes(error.type) &&
+      !error.message.includes("CAA");
+    return `${lacksText ? challengeAdvice(host, zone) : refusalText(error, host, authorityUrl)} (${error.message})`;
+  }
   // Strip the advice for programmers that the runtime appends.
   const reason = toCellError(error).message.replace(/\.? For more information.*/s, "");
   const code = String(errorCode(error));

@@ -1,5 +1,5 @@
 /** Decides which certificate each host gets, and describes its status for users. */
-import { DAY, isLocalName, wildcardOf } from "../../base/mod.ts";
+import { DAY, isLocalName, isWildcard, stageSuffix, wildcardOf } from "../../base/mod.ts";
 import type { CertificateSet, Domain, HttpSite } from "../../service/agent_api/mod.ts";
 import { type Certificate, timeText } from "./certificate.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -24,19 +24,30 @@ export interface HostCertificate {
    * The name under which the user has supplied this host's certificate: the host itself, or a wildcard that covers it.
    */
   readonly ownName: string | undefined;
+  /** The name that is ordered for this host: itself, or a wildcard that it shares. Undefined if Cell can order none. */
+  readonly orderedName: string | undefined;
 }
 
-/** The published hosts and those of the user's own certificates, sorted. */
+/** What decides about the hosts' certificates, apart from the sites. */
+export interface CertificateSources {
+  readonly store: RecordStore;
+  readonly authorityUrl: string;
+  /** The delegated name. A wildcard can only be ordered with one. */
+  readonly zone: string | undefined;
+  /** See `Renewer.isStuck`. The hosts under such a wildcard order their own certificates. */
+  isStuck(wildcard: string): boolean;
+}
+
+/** The published hosts, the wildcards that they share, and the hosts of the user's own certificates, sorted. */
 export function hostCertificates(
   sites: readonly HttpSite[],
-  store: RecordStore,
-  authorityUrl: string,
+  { store, authorityUrl, zone, isStuck }: CertificateSources,
 ): HostCertificate[] {
   const claims = Map.groupBy(
     sites.flatMap(({ service, hosts }) => hosts.map((host) => ({ service, host }))),
     ({ host }) => host,
   );
-  const wildcards = [...claims.keys()].filter((host) => host.startsWith("*.")).sort((one, other) =>
+  const wildcards = [...claims.keys()].filter(isWildcard).sort((one, other) =>
     other.length - one.length
   );
   const ownHosts = store.all("own").flatMap(({ host, value }) => value === null ? [] : [host]);
@@ -44,31 +55,42 @@ export function hostCertificates(
   // its old certificate until the new one is issued.
   const issued = store.all("issued").sort((one, other) => one.value.notAfterMs - other.value.notAfterMs);
   const ofAnyAuthority = new Map(issued.map(({ host, value }) => [host, value]));
-  return [...new Set([...claims.keys(), ...ownHosts])].sort().map((host) => {
-    const claimed = claims.get(host) ?? claims.get(
-      wildcards.find((pattern) => host.endsWith(pattern.slice(1))) ?? "",
-    ) ?? [];
-    const own = [host, wildcardOf(host)].map((name) => store.get("own", name)).find((record) => record?.value);
-    const certificate = own?.value ?? store.get("issued", host, authorityUrl)?.value ?? ofAnyAuthority.get(host);
+  const issuedFor = (name: string) => store.get("issued", name, authorityUrl)?.value ?? ofAnyAuthority.get(name);
+  const ownFor = (host: string) =>
+    [host, wildcardOf(host)].map((name) => store.get("own", name)).find((record) => record?.value);
+  const sharing = new Set(
+    [...claims].flatMap(([host, claimed]) => {
+      if (zone === undefined || isWildcard(host) || isLocalName(host) || ownFor(host)) return [];
+      // Previews come and go. An order for each would soon reach the authority's limit for their domain.
+      const isPreview = claimed.every(({ service }) => stageSuffix(service) !== undefined);
+      return claims.has(wildcardOf(host)) || host.endsWith(`.${zone}`) || isPreview ? [host] : [];
+    }),
+  );
+  return [...new Set([...claims.keys(), ...ownHosts, ...[...sharing].map(wildcardOf)])].sort().map((host) => {
+    const own = ownFor(host);
+    const wider = own && wildcards.find((pattern) => host.endsWith(pattern.slice(1)));
+    const claimed = claims.get(host) ?? claims.get(wider ?? "") ?? [];
+    const name = sharing.has(host) && !isStuck(wildcardOf(host)) ? wildcardOf(host) : host;
+    // A host that changes between its own certificate and the wildcard keeps the one until the other is issued.
+    const certificate = own?.value ?? issuedFor(name) ?? issuedFor(host) ?? issuedFor(wildcardOf(host));
     const kind = own ? "own" : certificate ? "acme" : isLocalName(host) ? "plain" : "none";
+    const canOrder = (kind === "acme" || kind === "none") && (zone !== undefined || !isWildcard(host));
     return {
       host,
       services: [...new Set(claimed.map(({ service }) => service))],
       kind,
       certificate,
       ownName: own?.host,
+      orderedName: canOrder ? name : undefined,
     };
   });
 }
 
-/**
- * Returns the hosts whose certificates are ordered from the ACME authority. Wildcard hosts are excluded, because the
- * HTTP-01 challenge cannot validate them.
- */
+/** Returns the names whose certificates are ordered from the ACME authority. Those that have one come first. */
 export function orderedHosts(hosts: readonly HostCertificate[]): string[] {
   const ofKind = (wanted: Domain["certificate"]): string[] =>
-    hosts.flatMap(({ host, kind }) => kind === wanted ? [host] : []);
-  return [...ofKind("acme"), ...ofKind("none").filter((host) => !host.startsWith("*."))].slice(0, ORDERED_HOSTS_MAX);
+    hosts.flatMap(({ host, kind, orderedName }) => kind === wanted && orderedName === host ? [host] : []);
+  return [...ofKind("acme"), ...ofKind("none")].slice(0, ORDERED_HOSTS_MAX);
 }
 
 /** The certificates of the published hosts. */
@@ -103,12 +125,13 @@ function clockProblem(certificate: Certificate | undefined, nowMs: number): stri
     : undefined;
 }
 
-function unrenewedProblem({ host, kind, certificate, ownName }: HostCertificate, nowMs: number): string | undefined {
+function unrenewedProblem({ host, kind, certificate, ownName, orderedName }: HostCertificate, nowMs: number): string | undefined {
   const command = `cell domains cert '${ownName ?? host}' CHAIN KEY`;
   if (kind === "plain") return undefined;
   if (kind !== "own") {
-    return host.startsWith("*.")
-      ? `a wildcard needs a certificate of your own: ${command}`
+    return orderedName === undefined
+      ? "Cell orders a wildcard only through a delegated name: run cell domains delegate NAME. " +
+        `Or give it a certificate of your own: ${command}`
       : `Cell orders certificates for at most ${ORDERED_HOSTS_MAX} hosts`;
   }
   const { notBeforeMs, notAfterMs } = certificate!;

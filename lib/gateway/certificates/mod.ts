@@ -10,6 +10,12 @@
  * **One node orders, without a lock** (`renewer.ts`). The public nodes are ranked by id, and a node acts when the nodes
  * ranked before it have not changed the attempt for a while. In a partition both sides may order, which is harmless.
  *
+ * **A wildcard is proved by the DNS challenge** (`dns_challenge.ts`), which the public nodes answer in their delegated
+ * name. Before a first order, a node publishes a probe value and looks it up, so a missing CNAME costs no validation at
+ * the authority. Another host uses that challenge if its probe is found, and otherwise HTTP. Hosts share a wildcard if
+ * it is published, or if they are previews or lie below the delegated name (`host_certificates.ts`). While its orders
+ * fail, they order their own certificates.
+ *
  * **The authority's clock decides**, as read from its `Date` headers. A wrong local clock neither misses a renewal nor
  * causes one.
  *
@@ -23,6 +29,7 @@
  * that key get certificates at any time.
  */
 export { readCertificate } from "./certificate.ts";
+export { lookUpTexts } from "./dns_challenge.ts";
 export { PublicNode } from "./public_node.ts";
 export type { PeerGateway } from "./record_exchange.ts";
 export { sealedFiles } from "./sealed_files.ts";

@@ -1,4 +1,4 @@
-import { CellError, DAY, didYouMean, SECOND, succeeds } from "../../base/mod.ts";
+import { CellError, DAY, didYouMean, isWildcard, SECOND, succeeds } from "../../base/mod.ts";
 import type {
   CertificatePem,
   CertificateSet,
@@ -10,6 +10,7 @@ import type { CertificateAuthority } from "../acme/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import { checkOwnCertificate } from "./certificate.ts";
 import { commonFindings, hostFindings } from "./certificate_findings.ts";
+import { isChallengeValue, openValues } from "./dns_challenge.ts";
 import {
   domainOf,
   type HostCertificate,
@@ -27,6 +28,7 @@ import { Renewer, type RenewerOptions } from "./renewer.ts";
  */
 const GATEWAY_GAP_MS_MAX = 5 * SECOND;
 const HOSTS_AT_ONCE = 4;
+const NO_LISTENER = "port 80 is closed: the gateway could not open its public HTTP listener, and cell health says why";
 /**
  * How long the record of failed certificate orders is kept for a host that is no longer published. It matches the
  * authority's longest rate limit.
@@ -34,7 +36,7 @@ const HOSTS_AT_ONCE = 4;
 const ATTEMPT_KEPT_MS = 7 * DAY;
 
 /** The dependencies of a `PublicNode`. */
-export interface PublicNodeOptions extends Pick<RenewerOptions, "nodeId" | "removedNodes" | "steadyMs" | "log"> {
+export interface PublicNodeOptions extends Pick<RenewerOptions, "nodeId" | "delegatedName" | "lookUpTexts" | "removedNodes" | "steadyMs" | "log"> {
   readonly files: RecordFiles;
   authorityFor(gateway: PublicGateway): CertificateAuthority;
   sites(): HttpSite[];
@@ -64,6 +66,8 @@ export class PublicNode {
   readonly #attached = new Set<AbortSignal>();
   #detachedAtMs = -Infinity;
   #loadedVersion = "";
+  /** Whether this node has fetched the records that the others wrote while its agent was down. */
+  #hasCaughtUp = false;
   #view: View | undefined;
 
   constructor(private gateway: PublicGateway, private readonly options: PublicNodeOptions) {
@@ -104,8 +108,9 @@ export class PublicNode {
     // Without a gateway nobody would answer a challenge. If the hosts cannot be read, the gateway logs why.
     if (this.#attached.size === 0 || !succeeds(() => this.#current())) return;
     const started = [this.exchange.runIfDue(), this.#store.flush()];
-    // Without the HTTP listener, an order would only use up the authority's limit on failed validations.
-    for (const [host, renewer] of this.gateway.httpPort !== null && this.options.knowsCluster() ? this.#renewers : []) {
+    if (!this.#hasCaughtUp && this.options.knowsCluster()) started.push(this.#catchUp());
+    for (const [host, renewer] of this.options.knowsCluster() ? this.#renewers : []) {
+      if (this.#lacksListener(host)) continue;
       if (this.#working.has(host) || !renewer.hasWork() || this.#working.size >= HOSTS_AT_ONCE) continue;
       this.#working.add(host);
       started.push(renewer.work().finally(() => this.#working.delete(host)));
@@ -117,13 +122,16 @@ export class PublicNode {
     const { gateway, exchange: { excluded } } = this;
     const { hosts, served } = this.#current();
     const nowMs = this.#nowMs();
-    const due = new Set([...this.#renewers].flatMap(([host, renewer]) => renewer.orderAtMs <= nowMs ? [host] : []));
-    const domains = hosts.map((entry) => domainOf(entry, this.#renewers.get(entry.host), nowMs));
-    for (const domain of gateway.httpPort === null ? domains.filter(({ host }) => due.has(host)) : []) {
-      domain.error = "port 80 is closed: the gateway could not open its public HTTP listener, and cell health says why";
-    }
+    const ordering: string[] = [];
+    const domains = hosts.map((entry) => {
+      const renewer = this.#renewerOf(entry);
+      const domain = domainOf(entry, renewer, nowMs);
+      if (renewer === undefined || renewer.orderAtMs > nowMs) return domain;
+      if (this.#lacksListener(entry.orderedName!)) return { ...domain, error: NO_LISTENER };
+      if (domain.error === null) ordering.push(entry.host);
+      return domain;
+    });
     const warnings = commonFindings(excluded, this.#store.diskError).map(({ text }) => text);
-    const ordering = domains.flatMap(({ host, error }) => due.has(host) && error === null ? [host] : []);
     return { gateway, isLoaded: served.version === this.#loadedVersion, domains, ordering, warnings };
   }
 
@@ -155,14 +163,30 @@ export class PublicNode {
       const hint = didYouMean(host, hosts.map((one) => one.host));
       throw new CellError("NOT_FOUND", `no service publishes ${host}.${hint}`);
     }
-    const renewer = this.#renewers.get(host);
+    const renewer = this.#renewerOf(entry);
     if (renewer === undefined) {
+      const forWildcard = isWildcard(host) ? "A wildcard needs a delegated name: see cell domains delegate --help. " : "";
       const advice = entry.ownName === undefined
-        ? "cell domains cert sets one of your own."
+        ? `${forWildcard}cell domains cert sets one of your own.`
         : `It has your certificate for ${entry.ownName}, which cell domains cert replaces or removes.`;
       throw new CellError("FAILED_PRECONDITION", `Cell orders no certificate for ${host}. ${advice}`);
     }
     await renewer.force(recentMs);
+  }
+
+  async #catchUp(): Promise<void> {
+    await this.exchange.run();
+    this.#hasCaughtUp = true;
+    this.options.onChange?.();
+  }
+
+  /** Without the HTTP listener, an order that may need it would only use up the authority's limit on failed validations. */
+  #lacksListener(name: string): boolean {
+    return this.gateway.httpPort === null && !isWildcard(name);
+  }
+
+  #renewerOf({ orderedName }: HostCertificate): Renewer | undefined {
+    return orderedName === undefined ? undefined : this.#renewers.get(orderedName);
   }
 
   #nowMs(): number {
@@ -171,15 +195,24 @@ export class PublicNode {
 
   #current(): View {
     const sites = this.options.sites();
-    const inputs = `${this.#store.revision} ${JSON.stringify(sites)}`;
+    const zone = this.options.delegatedName();
+    const inputs = `${this.#store.revision} ${this.#hasCaughtUp} ${zone} ${JSON.stringify(sites)}`;
     if (this.#view?.inputs === inputs) return this.#view;
-    const hosts = hostCertificates(sites, this.#store, this.gateway.acmeUrl);
-    this.#renewers = new Map(
-      orderedHosts(hosts).map((host) => [host, this.#renewers.get(host) ?? this.#newRenewer(host)]),
-    );
+    const renewerFor = (name: string): Renewer => this.#renewers.get(name) ?? this.#newRenewer(name);
+    const hosts = hostCertificates(sites, {
+      store: this.#store,
+      authorityUrl: this.gateway.acmeUrl,
+      zone,
+      isStuck: (wildcard) => renewerFor(wildcard).isStuck,
+    });
+    this.#renewers = new Map(orderedHosts(hosts).map((host) => [host, renewerFor(host)]));
     this.#forgetUnused();
-    const challenges = this.#store.all("challenge").map(({ value }) => value).sort();
-    const content = { certificates: servedCertificates(hosts), challenges };
+    const content = {
+      certificates: servedCertificates(hosts),
+      challenges: this.#store.all("challenge").flatMap(({ value }) => value && !isChallengeValue(value) ? [value] : [])
+        .sort(),
+      ...this.#hasCaughtUp && { dnsChallenges: openValues(this.#store) },
+    };
     return this.#view = {
       inputs,
       hosts,

@@ -49,8 +49,8 @@ export interface RecordValues {
   issued: Certificate;
   attempt: Attempt;
   /**
-   * The key authorization for a node's latest HTTP-01 challenge. The record's key includes the node's id, so two nodes
-   * can each have an open order.
+   * The answer to a node's latest challenge: the key authorization for HTTP-01, or the TXT value for DNS-01. The latter
+   * is emptied after its order. The record's key includes the node's id, so two nodes can each have an open order.
    */
   challenge: string;
   /** The certificate that the user supplied; null after its removal. The SCOPE part of its record key is empty. */

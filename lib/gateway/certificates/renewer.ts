@@ -1,6 +1,7 @@
-import { backoffMs, CellError, HOUR, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { backoffMs, CellError, HOUR, isWildcard, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { AcmeError, type CertificateAuthority, newPrivateKey, type Orders, type RenewalInfo } from "../acme/mod.ts";
 import { type Certificate, readCertificate, timeText } from "./certificate.ts";
+import { challengeAdvice, challengeName, challengeValue, isChallengeValue } from "./dns_challenge.ts";
 import { failureText } from "./failure_text.ts";
 import type { RecordExchange } from "./record_exchange.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -25,6 +26,8 @@ const INFO_MS_MAX = 6 * HOUR;
 const OUTAGE_MS_MAX = 10 * MINUTE;
 /** An order that is still unfinished after this long is replaced. */
 const ORDER_MS_MAX = 24 * HOUR;
+/** After so many failures, which take 40 minutes, a renewal counts as stuck. */
+const STUCK_FAILURES = 5;
 
 /** The dependencies of a `Renewer`. */
 export interface RenewerOptions {
@@ -33,6 +36,10 @@ export interface RenewerOptions {
   readonly store: RecordStore;
   readonly exchange: Pick<RecordExchange, "run" | "peers">;
   nodeId(): string;
+  /** The name that is delegated to the public nodes. Without one, they cannot answer a DNS challenge. */
+  delegatedName(): string | undefined;
+  /** See `lookUpTexts`. */
+  lookUpTexts(name: string): Promise<readonly string[]>;
   /** The ids of the nodes that were removed from the cluster. */
   removedNodes(): readonly string[];
   /** Returns the time by the certificate authority's clock if that is known, and otherwise by this machine's. */
@@ -73,6 +80,11 @@ export class Renewer {
     return this.#outage?.replaces === replaces && this.#outage.count > 1 ? this.#outage.error : error || undefined;
   }
 
+  /** Whether the first order has failed, or a renewal has failed again and again. */
+  get isStuck(): boolean {
+    return this.#attempt.failures >= (this.certificate === undefined ? 1 : STUCK_FAILURES);
+  }
+
   /** Whether `work` has something to do. To be called every few seconds. */
   hasWork(): boolean {
     return this.#isOwnTurn() || this.#needsInfo();
@@ -86,6 +98,7 @@ export class Renewer {
     if (!this.#isOwnTurn()) return;
     const attempt = this.#attempt;
     await this.#order(attempt).catch((error: unknown) => this.#onOutage(attempt, error));
+    await this.#withdrawText();
   }
 
   /** Makes an order due now, unless one has failed in the last `recentMs`. Throws RESOURCE_EXHAUSTED while a limit of the authority is reached. */
@@ -100,7 +113,9 @@ export class Renewer {
       );
     }
     this.#outage = undefined;
-    await this.#share("attempt", { ...attempt, isForced: true, retryAtMs: 0, error: "" });
+    // A deploy's retry of a first order is not forced, so that it does not skip the probe of `#choosesDns`.
+    const isForced = recentMs === undefined || this.certificate !== undefined;
+    await this.#share("attempt", { ...attempt, isForced, retryAtMs: 0, error: "" });
   }
 
   get #attempt(): Attempt {
@@ -145,19 +160,26 @@ export class Renewer {
     const resumed = attempt.order !== null && nowMs() - attempt.order.createdAtMs < ORDER_MS_MAX
       ? attempt.order
       : undefined;
+    const zone = this.options.delegatedName();
     let orders: Orders | undefined;
+    let isByDns = resumed?.isByDns === true;
     try {
       const accountKey = resumed?.accountKey ?? await this.#accountKey();
       orders = await this.options.authority.signIn(accountKey);
       // Check again that the order is due, because the authority's response may have corrected a wrong clock.
       if (!this.#isOwnTurn() || (resumed === undefined && !await this.#claim())) return void (this.#outage = undefined);
-      const certificate = await this.#complete(orders, attempt, resumed ?? await this.#create(orders, accountKey));
+      if (resumed === undefined && zone !== undefined) {
+        isByDns = await this.#choosesDns(attempt, accountKey);
+        if (!isByDns && isWildcard(host)) return await this.#postpone(challengeAdvice(host, zone));
+      }
+      const order = resumed ?? { ...await this.#create(orders, accountKey), isByDns };
+      const certificate = await this.#complete(orders, attempt, order);
       await this.#share("issued", certificate);
       log(`${host} has a new certificate until ${timeText(certificate.notAfterMs)}`);
     } catch (error) {
       if (this.#attempt.replaces !== attempt.replaces) return;
       if (!(error instanceof AcmeError)) throw error;
-      const text = failureText(error, host, authorityUrl);
+      const text = failureText(error, host, authorityUrl, isByDns ? zone : undefined);
       const waitMs = error.retryAfterMs || (error.isRateLimit ? HOUR : 0);
       const isAccountClosed = orders === undefined && error.type === "unauthorized";
       if (error.isTemporary && waitMs > 0) {
@@ -182,6 +204,39 @@ export class Renewer {
     return this.#record("attempt")?.version === version;
   }
 
+  /** Whether a new order is to use the DNS challenge. */
+  async #choosesDns({ error, failures, isForced }: Attempt, accountKey: string): Promise<boolean> {
+    // Every second try is by HTTP, in case the authority cannot reach the name servers that this node reaches.
+    if (!isWildcard(this.host)) return failures % 2 === 0 && await this.#findsProbe(accountKey);
+    // This node's resolver may see another DNS than the authority, or remember that the CNAME was missing. So it has no
+    // say in the first try of a renewal, or of an order that a user has asked for.
+    const isTrusted = error === "" && (isForced || this.certificate !== undefined);
+    return isTrusted || await this.#findsProbe(accountKey);
+  }
+
+  /** Publishes a TXT value, and looks for it as the authority would. A failure here counts against no limit. */
+  async #findsProbe(accountKey: string): Promise<boolean> {
+    const { nodeId, lookUpTexts } = this.options;
+    const probe = challengeValue(`probe.${accountKey}`);
+    await this.#share("challenge", probe, nodeId());
+    return await lookUpTexts(challengeName(this.host)).then((texts) => texts.includes(probe), () => false);
+  }
+
+  /** Stores a failure that the authority has not seen, and so does not count. */
+  async #postpone(text: string): Promise<void> {
+    const attempt = this.#attempt;
+    const { failedAtMs } = attempt;
+    this.#outage = undefined;
+    await this.#share("attempt", { ...afterFailure(attempt, this.certificate, text, this.options.nowMs()), failedAtMs });
+  }
+
+  /** Takes this node's TXT value out of the answers, unless the order is still open. */
+  async #withdrawText(): Promise<void> {
+    const { store, nodeId } = this.options;
+    const isText = isChallengeValue(store.get("challenge", this.host, nodeId())?.value ?? "");
+    if (isText && this.#attempt.order === null) await this.#share("challenge", "", nodeId());
+  }
+
   async #create(orders: Orders, accountKey: string): Promise<Omit<OpenOrder, "node">> {
     const key = await newPrivateKey();
     const url = await orders.create(this.host, this.certificate?.chain);
@@ -191,7 +246,11 @@ export class Renewer {
   async #complete(orders: Orders, attempt: Attempt, order: Omit<OpenOrder, "node">): Promise<Certificate> {
     const node = this.options.nodeId();
     await this.#share("attempt", { ...attempt, order: { ...order, node } });
-    const chain = await orders.complete(this.host, order, (answer) => this.#share("challenge", answer, node));
+    const chain = await orders.complete(
+      this.host,
+      order,
+      (answer) => this.#share("challenge", order.isByDns ? challengeValue(answer) : answer, node),
+    );
     try {
       const certificate = readCertificate(this.host, { chain, key: order.key });
       if (certificate.notAfterMs > this.options.nowMs() && certificate.serial !== attempt.replaces) return certificate;
@@ -227,13 +286,21 @@ export class Renewer {
   }
 
   #record<Kind extends RecordKind>(kind: Kind) {
-    return this.options.store.get(kind, this.host, this.options.authorityUrl);
+    return this.options.store.get(kind, this.host, this.#scopeOf(kind));
+  }
+
+  /**
+   * A node without the DNS challenge also tries to renew a wildcard, and always fails. Its backoff would keep this node
+   * from ordering if both used one record.
+   */
+  #scopeOf(kind: RecordKind): string {
+    return `${this.options.authorityUrl}${kind === "attempt" && isWildcard(this.host) ? "#dns-01" : ""}`;
   }
 
   async #share<Kind extends RecordKind>(
     kind: Kind,
     value: RecordValues[Kind],
-    scope = this.options.authorityUrl,
+    scope = this.#scopeOf(kind),
   ): Promise<void> {
     const { store, exchange, nowMs } = this.options;
     await store.put(kind, this.host, scope, value, nowMs());

@@ -83,7 +83,8 @@ function gatewaySamples({ answered, domains }: MetricSources) {
     cell_certificate_expiry_timestamp_seconds: domains.flatMap(({ host, expiresAt }) =>
       expiresAt ? [{ labels: { host }, value: expiresAt.getTime() / SECOND }] : []
     ),
-    cell_certificate_failing: domains.map(({ host, error }) => ({ labels: { host }, value: Number(error !== null) })),
+    // A wildcard that could not be ordered for previews is no failure: they then have their own certificates.
+    cell_certificate_failing: domains.filter(({ services, expiresAt }) => services.length > 0 || expiresAt).map(({ host, error }) => ({ labels: { host }, value: Number(error !== null) })),
   };
 }
 

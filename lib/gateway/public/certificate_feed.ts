@@ -66,6 +66,22 @@ export class CertificateFeed {
     return find();
   }
 
+  /**
+   * The TXT values of the open DNS-01 challenges. While the agent restarts or catches up, they may lack that of another
+   * node's order. The answer then waits, so that the authority's resolver asks the next name server.
+   */
+  async dnsChallenges(): Promise<readonly string[]> {
+    const { view: { feed }, stopping } = this.gateway;
+    const askedAtMs = performance.now();
+    const values = (): string[] | undefined => feed.state.certificates?.dnsChallenges;
+    const isCurrent = (): boolean => (feed.state.answersMs ?? -Infinity) > askedAtMs && values() !== undefined;
+    await Promise.all([
+      feed.confirm(0, CHALLENGE_WAIT_MS),
+      holdsWithin(CHALLENGE_WAIT_MS, isCurrent, { changed: feed.changed, signal: stopping }),
+    ]);
+    return values() ?? [];
+  }
+
   async #keepLoading(): Promise<void> {
     const { view: { feed }, stopping, log } = this.gateway;
     while (!stopping.aborted) {

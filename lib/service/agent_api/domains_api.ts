@@ -3,7 +3,7 @@
 /** A host and its certificate. */
 export interface Domain {
   host: string;
-  /** The services that publish the host. Empty for a certificate that only the user has named. */
+  /** The services that publish the host. Empty for a certificate that only the user has named, and for a wildcard that hosts only share. */
   services: string[];
   /**
    * The certificate's source. "own" is the user's; "plain" is a name that no authority certifies, which is served
@@ -62,6 +62,8 @@ export interface CertificateSet {
   certificates: { host: string; chain: string; key: string }[];
   /** The key authorizations of open HTTP-01 challenges. Each begins with its token and a dot. */
   challenges: string[];
+  /** The TXT values of open DNS-01 challenges. Absent until the agent has asked the other public nodes for theirs. */
+  dnsChallenges?: string[];
 }
 
 /** The agent's methods about certificates. A node counts as public while a public gateway follows its agent. */

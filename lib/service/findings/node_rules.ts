@@ -208,7 +208,7 @@ export const NODE_RULES = {
     blocksUpgrade: true,
     meaning: "A published host has no certificate.",
     advice:
-      "`cell domains` gives the reason. Check the host's DNS record and port 80, then run `cell domains renew HOST`.",
+      "`cell domains` gives the reason. Check the host's DNS record and port 80, or a wildcard's `_acme-challenge`, then run `cell domains renew HOST`.",
   },
   "certificate-not-renewed": {
     severity: "warning",

@@ -2,7 +2,7 @@
  * Marks the releases of limited people. The mark is in the manifest, so it goes wherever the release goes, and a node
  * that does not know it refuses the package's format.
  */
-import { type CellError, fullName, notStartedError, plainName, stageSuffix, toCellError } from "../../../base/mod.ts";
+import { type CellError, fullName, notStartedError, plainName, stageSuffix, toCellError, wildcardOf } from "../../../base/mod.ts";
 import { type SiteClaim, siteText } from "../../../fleet/mod.ts";
 import { CAPSID_DEFAULTS } from "../../../host/sandbox/mod.ts";
 import {
@@ -78,7 +78,7 @@ export function assertOwnWaiting(artifacts: Pick<FleetArtifacts, "waitingAuthors
 
 /**
  * Throws PERMISSION_DENIED if a package claims a part of somebody else's host. A longer path or a more exact name would
- * take its requests, with their cookies. A host that the person's services already have stays theirs.
+ * take its requests, with their cookies, and a wildcard's certificate would be valid for it. A host that the person's services already have stays theirs.
  */
 export function assertOwnHosts(
   person: Pick<Person, "owns">,
@@ -92,9 +92,11 @@ export function assertOwnHosts(
   for (const host of claimedHosts(http)) {
     if (own.some((one) => one.host === host && one.path === http.path)) continue;
     // The gateway answers NAME.localhost with the service NAME.
-    if (!host.endsWith(".localhost") && !others.some((other) => takesFrom(host, other.host))) continue;
+    const takes = host.endsWith(".localhost") || others.some((other) => takesFrom(host, other.host));
+    if (!takes && !others.some((other) => wildcardOf(other.host) === host)) continue;
     const site = siteText({ host, path: http.path });
-    const why = "would take requests of a service that this key may not deploy. Choose another host, or ask an admin";
+    const harm = takes ? "take requests" : "get a certificate for a host";
+    const why = `would ${harm} of a service that this key may not deploy. Choose another host, or ask an admin`;
     throw notStartedError("PERMISSION_DENIED", `deploying ${manifest.service}: ${site} ${why}`);
   }
 }
