@@ -229,6 +229,7 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     ['[cell.http]\nhosts = ["bank.test"]\npath = "/login"', "would take requests"],
     ['[cell.http]\nhosts = ["www.bank.test"]', "would take requests"],
     ['[cell.http]\nhosts = ["teller.localhost"]', "would take requests"],
+    ['[cell.http]\nhosts = ["*.test"]', "would get a certificate for a host"],
   ])("a deploy with %j is refused", async (settings, why) => {
     expect(await refusal(settings)).toContain(why);
   });

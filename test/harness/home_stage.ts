@@ -30,6 +30,8 @@ export interface HomeStageOptions {
   readonly hasIpv6?: boolean;
   /** The program that all nodes run. @default the one under test */
   readonly binary?: string;
+  /** A file that the nodes see as /etc/resolv.conf. @default the machine's, whose servers they cannot reach */
+  readonly resolvConf?: string;
 }
 
 /** Why this process cannot build a `HomeStage`; undefined when it can. For root with CI=true it throws instead. */
@@ -64,10 +66,13 @@ export class HomeStage implements AsyncDisposable {
     const machines = HOME_MACHINES.slice(0, nodes.length);
     if (options.hasSecondVps) machines[machines.length - 1] = "vps2";
     const network = building.use(await HomeNetwork.build(machines, rttMs, hasIpv6, quality));
+    const mounting = options.resolvConf === undefined
+      ? []
+      : ["unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/resolv.conf && exec "$@"', options.resolvConf];
     const placed = nodes.map(([name, given], index): [string, ClusterNodeOptions] => {
       const machine = machines[index]!;
       const enter = ["nsenter", `--net=${network.namespacePath(machine)}`, `--setuid=${NOBODY}`, `--setgid=${NOBODY}`];
-      const host = { address: ADDRESSES[machine], command: [...enter, binary], user: NOBODY };
+      const host = { address: ADDRESSES[machine], command: [...mounting, ...enter, binary], user: NOBODY };
       return [name, { ...given, host }];
     });
     const stage = new HomeStage(network, TestCluster.ofHomes(Object.fromEntries(placed), building.move()), machines);

@@ -121,7 +121,7 @@ export class AgentParts {
     });
     this.events = new EventHubAdapter(local, heldBack, cluster, fleet, settings.id, log, !this.#restored.isDrill);
     const delegation = this.delegation = new DelegationAdapter({ local, fleet, settings, log });
-    this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
+    this.domains = new DomainsAdapter({ local, cluster, fleet, delegation, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains, delegation });
     this.notify = new NotifyAdapter(cluster, fleet, log);
     this.lend = new LendAdapter({ local, node, handlers: () => this.handlers, log });

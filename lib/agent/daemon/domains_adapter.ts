@@ -13,6 +13,7 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { hasPublicGateway, type LocalServices } from "../services/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
+import type { DelegationAdapter } from "./delegation_adapter.ts";
 
 const GATEWAY = "gateway";
 /** How long after its start an agent waits for an expected public gateway before it reports that there is none. */
@@ -25,6 +26,7 @@ export interface DomainsAdapterOptions {
   readonly local: LocalServices;
   readonly cluster: Cluster;
   readonly fleet: Fleet;
+  readonly delegation: Pick<DelegationAdapter, "name">;
   readonly settings: NodeSettings;
   log(line: string): void;
 }
@@ -89,8 +91,8 @@ export class DomainsAdapter implements DomainsApi {
   }
 
   async #load(gateway: PublicGateway): Promise<PublicNode> {
-    const { local, cluster, fleet, log } = this.options;
-    const { PublicNode, sealedFiles } = await import("../../gateway/certificates/mod.ts");
+    const { local, cluster, fleet, delegation, log } = this.options;
+    const { lookUpTexts, PublicNode, sealedFiles } = await import("../../gateway/certificates/mod.ts");
     const { AcmeClient } = await import("../../gateway/acme/mod.ts");
     if (this.#node !== undefined) return this.#node;
     const node = this.#node = new PublicNode(gateway, {
@@ -100,6 +102,8 @@ export class DomainsAdapter implements DomainsApi {
       gateways: () => this.#otherGateways(),
       knowsCluster: () => fleet.view?.isListening !== true,
       nodeId: () => fleet.view?.self.id ?? "",
+      delegatedName: () => delegation.name,
+      lookUpTexts,
       removedNodes: () => cluster.network?.revoked() ?? [],
       wallMs: Date.now,
       steadyMs: () => performance.now(),

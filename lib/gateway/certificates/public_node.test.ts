@@ -9,7 +9,7 @@ function twoNodes(): { world: SimulatedWorld; ann: SimulatedNode; bob: Simulated
   return { world, ann: world.nodes[0]!, bob: world.nodes[1]! };
 }
 
-test("local names and wildcards cause no order", async () => {
+test("local names cause no order, and neither do wildcards without a delegated name", async () => {
   const { world, ann } = twoNodes();
   world.hosts = ["a.localhost", "pi.local", "nas.home.arpa", "*.corp.internal", "192.168.1.7", "pi", "*.example.com"];
   await world.run(MINUTE);

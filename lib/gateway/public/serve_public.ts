@@ -21,7 +21,7 @@ export async function servePublic(gateway: Gateway, serving: SiteServing): Promi
   });
   await gateway.listeners.open("public_http", (address) => PublicPort.open(address, requests.http));
   await tcp.start();
-  const nameServer = gateway.listeners.nameServer = new NameServer(gateway, () => []);
+  const nameServer = gateway.listeners.nameServer = new NameServer(gateway, () => feed.dnsChallenges());
   nameServer.start();
   await feed.reportListeners();
   return tcp;

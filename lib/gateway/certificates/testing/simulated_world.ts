@@ -1,6 +1,7 @@
 import { CellError, DAY, SECOND } from "../../../base/mod.ts";
 import type { CertificateSet, Domain, PublicGateway } from "../../../service/agent_api/mod.ts";
 import { AcmeError, type CertificateAuthority, type Orders, type RenewalInfo } from "../../acme/mod.ts";
+import { challengeName, challengeValue } from "../dns_challenge.ts";
 import { PublicNode } from "../public_node.ts";
 import type { PeerGateway } from "../record_exchange.ts";
 import type { RecordText } from "../records.ts";
@@ -14,6 +15,15 @@ export const STEPS = ["sign in", "create", "authorize", "validate", "finalize"] 
 export class SimulatedWorld {
   nowMs = Date.UTC(2027, 0, 1);
   hosts = [HOST];
+  /** The hosts of a stage's service. */
+  previewHosts: string[] = [];
+  /** The delegated name. */
+  zone: string | undefined;
+  /** The names that a CNAME leads into the zone. */
+  aliases: string[] = [];
+  /** Whether the nodes' own resolvers find no TXT record, whatever the authority finds. */
+  isDnsSplit = false;
+  isPort80Closed = false;
   removedNodes: string[] = [];
   lifeMs = 90 * DAY;
   isPartitioned = false;
@@ -23,11 +33,17 @@ export class SimulatedWorld {
   info: RenewalInfo | undefined;
   /** Called when the authority has carried out a step, before the node hears of it. */
   onStep: (step: typeof STEPS[number], node: SimulatedNode) => void = () => {};
-  readonly orders: { atMs: number; accountKey: string; replaces: string | undefined; chain?: string }[] = [];
+  readonly orders: { host: string; atMs: number; accountKey: string; replaces: string | undefined; chain?: string }[] = [];
   readonly nodes: SimulatedNode[];
 
   constructor(...ids: string[]) {
     this.nodes = ids.map((id) => new SimulatedNode(id, this));
+  }
+
+  /** The TXT values of a name. Resolvers ask the last node that is on. */
+  textsOf(name: string): string[] {
+    const leadsHere = this.zone !== undefined && (name.endsWith(`.${this.zone}`) || this.aliases.includes(name));
+    return leadsHere ? this.nodes.findLast(({ agent }) => agent)?.served.dnsChallenges ?? [] : [];
   }
 
   /** The gateways of the nodes that are on poll every `stepMs`. */
@@ -93,7 +109,12 @@ export class SimulatedNode {
         remove: (key) => void disk.delete(key),
       },
       authorityFor: () => this.#authority(),
-      sites: () => [{ service: "web", hosts: world.hosts, path: "/", methods: null }],
+      sites: () => [
+        { service: "web", hosts: world.hosts, path: "/", methods: null },
+        { service: "web--pr", hosts: world.previewHosts, path: "/", methods: null },
+      ],
+      delegatedName: () => world.zone,
+      lookUpTexts: (name) => Promise.resolve(world.isDnsSplit ? [] : world.textsOf(name)),
       gateways: () => world.nodes.filter((other) => other !== this).map((other) => this.#peer(other)),
       knowsCluster: () => true,
       nodeId: () => this.id,
@@ -146,20 +167,22 @@ export class SimulatedNode {
   #orders(accountKey: string): Orders {
     const { world } = this;
     return {
-      create: async (_host, replaces) => {
-        const url = String(world.orders.push({ atMs: world.nowMs, accountKey, replaces }) - 1);
+      create: async (host, replaces) => {
+        const url = String(world.orders.push({ host, atMs: world.nowMs, accountKey, replaces }) - 1);
         await this.#step("create");
         return url;
       },
-      complete: async (host, { url, key }, publish) => {
+      complete: async (host, { url, key, isByDns }, publish) => {
         const order = world.orders[Number(url)]!;
         if (order.accountKey !== accountKey) throw new AcmeError({ type: "unauthorized" }, 403);
         await this.#step("authorize");
         await publish(`${url}.thumbprint`);
         const asked = world.isPartitioned || world.nodes.some(({ managers }) => managers) ? [this] : world.nodes;
-        if (!asked.every((node) => !node.agent || node.served.challenges.includes(`${url}.thumbprint`))) {
-          throw new AcmeError({ type: "unauthorized" }, "invalid");
-        }
+        const isProved = isByDns
+          ? world.textsOf(challengeName(host)).includes(challengeValue(`${url}.thumbprint`))
+          : !host.startsWith("*.") && !world.isPort80Closed &&
+            asked.every((node) => !node.agent || node.served.challenges.includes(`${url}.thumbprint`));
+        if (!isProved) throw new AcmeError({ type: "unauthorized" }, "invalid");
         await this.#step("validate");
         order.chain ??= (await issue(host, { key, fromMs: world.nowMs, lifeMs: world.lifeMs })).chain;
         await this.#step("finalize");
