@@ -142,7 +142,11 @@ class AcmeOrders implements Orders {
     return (await this.account.post(json.certificate)).text;
   }
 
-  async #authorize(url: unknown, type: "http-01" | "dns-01", publish: (keyAuthorization: string) => Promise<void>): Promise<void> {
+  async #authorize(
+    url: unknown,
+    type: "http-01" | "dns-01",
+    publish: (keyAuthorization: string) => Promise<void>,
+  ): Promise<void> {
     const challengeOf = ({ json }: AcmeResponse<AuthorizationJson>) =>
       [json.challenges].flat().find((one) => one?.type === type);
     let authorization = await this.account.post<AuthorizationJson>(url);

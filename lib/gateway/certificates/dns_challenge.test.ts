@@ -51,10 +51,12 @@ test("a missing CNAME is named, and costs no order, not even by deploys", async 
   }
   await world.run(DAY, HOUR);
   expect(world.orders).toEqual([]);
-  expect([ann, bob].map(({ agent }) => agent!.findings())).toEqual(Array(2).fill([expect.objectContaining({
-    code: "certificate-missing",
-    text: expect.stringContaining(`"${ALIAS}. CNAME _acme-challenge.${ZONE}."`),
-  })]));
+  expect([ann, bob].map(({ agent }) => agent!.findings())).toEqual(
+    Array(2).fill([expect.objectContaining({
+      code: "certificate-missing",
+      text: expect.stringContaining(`"${ALIAS}. CNAME _acme-challenge.${ZONE}."`),
+    })]),
+  );
   world.aliases = [ALIAS];
   await world.run(7 * HOUR, HOUR);
   expect([ordered(world), bob.agent!.findings()]).toEqual([[WILDCARD], []]);

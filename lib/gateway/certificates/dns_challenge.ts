@@ -45,5 +45,7 @@ export function challengeAdvice(host: string, zone: string): string {
   const check = `cell domains delegate ${zone}`;
   return name.endsWith(`.${zone}`)
     ? `${name} does not lead here: check the NS records and port 53 with ${check}`
-    : `${name} does not lead here: add the DNS record "${name}. CNAME ${challengeName(zone)}.". If it exists, run ${check}`;
+    : `${name} does not lead here: add the DNS record "${name}. CNAME ${
+      challengeName(zone)
+    }.". If it exists, run ${check}`;
 }

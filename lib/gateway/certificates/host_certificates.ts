@@ -47,9 +47,7 @@ export function hostCertificates(
     sites.flatMap(({ service, hosts }) => hosts.map((host) => ({ service, host }))),
     ({ host }) => host,
   );
-  const wildcards = [...claims.keys()].filter(isWildcard).sort((one, other) =>
-    other.length - one.length
-  );
+  const wildcards = [...claims.keys()].filter(isWildcard).sort((one, other) => other.length - one.length);
   const ownHosts = store.all("own").flatMap(({ host, value }) => value === null ? [] : [host]);
   // Also consider the certificates from other ACME authorities. After the configured authority changes, a host keeps
   // its old certificate until the new one is issued.
@@ -125,7 +123,10 @@ function clockProblem(certificate: Certificate | undefined, nowMs: number): stri
     : undefined;
 }
 
-function unrenewedProblem({ host, kind, certificate, ownName, orderedName }: HostCertificate, nowMs: number): string | undefined {
+function unrenewedProblem(
+  { host, kind, certificate, ownName, orderedName }: HostCertificate,
+  nowMs: number,
+): string | undefined {
   const command = `cell domains cert '${ownName ?? host}' CHAIN KEY`;
   if (kind === "plain") return undefined;
   if (kind !== "own") {

@@ -36,7 +36,8 @@ const NO_LISTENER = "port 80 is closed: the gateway could not open its public HT
 const ATTEMPT_KEPT_MS = 7 * DAY;
 
 /** The dependencies of a `PublicNode`. */
-export interface PublicNodeOptions extends Pick<RenewerOptions, "nodeId" | "delegatedName" | "lookUpTexts" | "removedNodes" | "steadyMs" | "log"> {
+export interface PublicNodeOptions
+  extends Pick<RenewerOptions, "nodeId" | "delegatedName" | "lookUpTexts" | "removedNodes" | "steadyMs" | "log"> {
   readonly files: RecordFiles;
   authorityFor(gateway: PublicGateway): CertificateAuthority;
   sites(): HttpSite[];
@@ -165,7 +166,9 @@ export class PublicNode {
     }
     const renewer = this.#renewerOf(entry);
     if (renewer === undefined) {
-      const forWildcard = isWildcard(host) ? "A wildcard needs a delegated name: see cell domains delegate --help. " : "";
+      const forWildcard = isWildcard(host)
+        ? "A wildcard needs a delegated name: see cell domains delegate --help. "
+        : "";
       const advice = entry.ownName === undefined
         ? `${forWildcard}cell domains cert sets one of your own.`
         : `It has your certificate for ${entry.ownName}, which cell domains cert replaces or removes.`;

@@ -227,7 +227,10 @@ export class Renewer {
     const attempt = this.#attempt;
     const { failedAtMs } = attempt;
     this.#outage = undefined;
-    await this.#share("attempt", { ...afterFailure(attempt, this.certificate, text, this.options.nowMs()), failedAtMs });
+    await this.#share("attempt", {
+      ...afterFailure(attempt, this.certificate, text, this.options.nowMs()),
+      failedAtMs,
+    });
   }
 
   /** Takes this node's TXT value out of the answers, unless the order is still open. */

@@ -84,7 +84,9 @@ function gatewaySamples({ answered, domains }: MetricSources) {
       expiresAt ? [{ labels: { host }, value: expiresAt.getTime() / SECOND }] : []
     ),
     // A wildcard that could not be ordered for previews is no failure: they then have their own certificates.
-    cell_certificate_failing: domains.filter(({ services, expiresAt }) => services.length > 0 || expiresAt).map(({ host, error }) => ({ labels: { host }, value: Number(error !== null) })),
+    cell_certificate_failing: domains.filter(({ services, expiresAt }) => services.length > 0 || expiresAt).map((
+      { host, error },
+    ) => ({ labels: { host }, value: Number(error !== null) })),
   };
 }
 

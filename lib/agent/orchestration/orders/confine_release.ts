@@ -2,7 +2,15 @@
  * Marks the releases of limited people. The mark is in the manifest, so it goes wherever the release goes, and a node
  * that does not know it refuses the package's format.
  */
-import { type CellError, fullName, notStartedError, plainName, stageSuffix, toCellError, wildcardOf } from "../../../base/mod.ts";
+import {
+  type CellError,
+  fullName,
+  notStartedError,
+  plainName,
+  stageSuffix,
+  toCellError,
+  wildcardOf,
+} from "../../../base/mod.ts";
 import { type SiteClaim, siteText } from "../../../fleet/mod.ts";
 import { CAPSID_DEFAULTS } from "../../../host/sandbox/mod.ts";
 import {

@@ -33,7 +33,8 @@ export class SimulatedWorld {
   info: RenewalInfo | undefined;
   /** Called when the authority has carried out a step, before the node hears of it. */
   onStep: (step: typeof STEPS[number], node: SimulatedNode) => void = () => {};
-  readonly orders: { host: string; atMs: number; accountKey: string; replaces: string | undefined; chain?: string }[] = [];
+  readonly orders: { host: string; atMs: number; accountKey: string; replaces: string | undefined; chain?: string }[] =
+    [];
   readonly nodes: SimulatedNode[];
 
   constructor(...ids: string[]) {

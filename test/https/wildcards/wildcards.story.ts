@@ -4,10 +4,10 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { chmodSync } from "node:fs";
-import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { DnsStage, lacksDnsStage, ZONE } from "../delegation/fixtures/dns_stage.ts";
-import { ADDRESSES, type HomeMachine, INTERNET_ADDRESS, Machine, until } from "../harness/mod.ts";
-import { lacksPublicStage, PublicStage } from "./fixtures/public_stage.ts";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
+import { DnsStage, lacksDnsStage, ZONE } from "../../delegation/fixtures/dns_stage.ts";
+import { ADDRESSES, type HomeMachine, INTERNET_ADDRESS, Machine, until } from "../../harness/mod.ts";
+import { lacksPublicStage, PublicStage } from "../fixtures/public_stage.ts";
 
 const BASE = "shop.example.com";
 const WILDCARD = `*.${BASE}`;
@@ -106,7 +106,10 @@ describe.skipIf(lacksPublicStage() || lacksDnsStage() || lacksTools("nft"))("wil
     const ann = stage.home.node("ann");
     const { front } = stage.pebble;
     const before = front.orders();
-    ann.write("blog/cell.toml", '[app]\nname = "blog"\n[stage."*".web.http]\nhosts = ["{stage}.preview.example.com"]\n');
+    ann.write(
+      "blog/cell.toml",
+      '[app]\nname = "blog"\n[stage."*".web.http]\nhosts = ["{stage}.preview.example.com"]\n',
+    );
     ann.write("blog/web/cell.toml", '[cell.http]\nstatic = "public"\n');
     ann.write("blog/web/public/index.html", "a preview");
     for (const name of ["pr-1", "pr-2"]) {

@@ -1,0 +1,2 @@
+/** Unpacks unbound and dig. */
+import "../../delegation/install_tools.ts";
