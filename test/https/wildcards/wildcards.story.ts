@@ -35,10 +35,23 @@ describe.skipIf(lacksPublicStage() || lacksDnsStage() || lacksTools("nft"))("wil
     expect(await stage.runOn(machine, ["nft", command])).toMatchObject({ exit: 0 });
   }
 
-  /** Waits until these machines serve a host with the newest certificate. */
-  async function untilNewestServed(host: string, machines = [orderer, other]): Promise<void> {
+  /** The TXT values that the resolver finds for the wildcard and its base name. */
+  async function texts(): Promise<string[]> {
+    return (await dns.dig("datacenter", INTERNET_ADDRESS, `+short TXT ${CHALLENGE}`)).match(/".*"/g) ?? [];
+  }
+
+  /** Holds the next two orders open, and returns the TXT values of that moment. */
+  async function textsOfTwoOrders(): Promise<string[]> {
+    using first = stage.pebble.front.hold("finalize");
+    using second = stage.pebble.front.hold("certificate");
+    await Promise.all([first.reached(), second.reached()]);
+    return await texts();
+  }
+
+  /** Waits until both public nodes serve a host with the newest certificate. */
+  async function untilNewestServed(host: string): Promise<void> {
     const { front } = stage.pebble;
-    for (const machine of machines) {
+    for (const machine of [orderer, other]) {
       await until(
         async () => (await stage.visit(host, machine)).serial === front.serials.at(-1),
         () => `${machine} to serve ${host}:\n${front.history()}`,
@@ -77,7 +90,11 @@ describe.skipIf(lacksPublicStage() || lacksDnsStage() || lacksTools("nft"))("wil
     const closed = "th dport { 53, 80 } reject";
     await changeFirewall(orderer, `table inet test { chain in { type filter hook input priority 0; ${closed}; }; }`);
     await publish([other], CNAME, PREVIEWS);
-    const printed = await stage.deploySite("tenants", WILDCARD, BASE, `www.${BASE}`);
+    const [printed, values] = await Promise.all([
+      stage.deploySite("tenants", WILDCARD, BASE, `www.${BASE}`),
+      textsOfTwoOrders(),
+    ]);
+    expect(values).toHaveLength(2);
     for (const host of [WILDCARD, BASE, `www.${BASE}`]) expect(printed).toContain(`https://${host} (certificate until`);
     for (const machine of [orderer, other]) {
       for (const host of [`any.${BASE}`, BASE, `www.${BASE}`]) {
@@ -90,16 +107,13 @@ describe.skipIf(lacksPublicStage() || lacksDnsStage() || lacksTools("nft"))("wil
 
   test("the wildcard is renewed when the authority asks, and its TXT record goes afterwards", async () => {
     const { front } = stage.pebble;
-    await stage.home.node("ann").ok(["domains", "renew", WILDCARD]);
-    await untilNewestServed(`any.${BASE}`);
-    front.suggestRenewal(Date.now());
+    front.suggestRenewal(Date.now(), (await stage.visit(`any.${BASE}`, other)).serial);
     // An agent asks for renewal information at its start, and otherwise only after hours.
     await stage.home.node(orderer).ok(["restart", "nucleus"]);
-    await until(() => front.certificates(`any.${BASE}`) === 3, () => `a renewal:\n${front.history()}`);
+    await until(() => front.certificates(`any.${BASE}`) === 2, () => `a renewal:\n${front.history()}`);
     await untilNewestServed(`any.${BASE}`);
-    expect(front.orders(WILDCARD)).toBe(3);
-    const question = `+short TXT _acme-challenge.${ZONE}`;
-    await until(async () => await dns.dig("datacenter", ADDRESSES[other], question) === "", "the TXT record to go");
+    expect(front.orders(WILDCARD)).toBe(2);
+    await until(async () => (await texts()).length === 0, "the TXT record to go");
   });
 
   test("previews, and names below the delegated one, share a wildcard that nobody has published", async () => {
@@ -132,6 +146,6 @@ describe.skipIf(lacksPublicStage() || lacksDnsStage() || lacksTools("nft"))("wil
     await stage.home.node(orderer).ok(["domains", "renew", WILDCARD]);
     await stage.home.node(other).up();
     await untilNewestServed(`any.${BASE}`);
-    expect(stage.pebble.front.orders(WILDCARD)).toBe(4);
+    expect(stage.pebble.front.orders(WILDCARD)).toBe(3);
   });
 });
