@@ -101,10 +101,19 @@ describe.skipIf(lacksDnsStage())("a delegated name", () => {
     },
   );
 
-  test.each(["example.com", "xedge.example.com", ". NS", "gateway.service.cell", "vps.node.cell", "version.bind CH TXT"])(
+  test.each([
+    "example.com",
+    "xedge.example.com",
+    ". NS",
+    "gateway.service.cell",
+    "vps.node.cell",
+    "version.bind CH TXT",
+  ])(
     "%s is refused, without recursion",
     async (question) => {
-      expect(await dig(`+recurse ${question}`)).toMatch(/status: REFUSED.*\n.*flags: qr rd; QUERY: 1, ANSWER: 0, AUTHORITY: 0/);
+      expect(await dig(`+recurse ${question}`)).toMatch(
+        /status: REFUSED.*\n.*flags: qr rd; QUERY: 1, ANSWER: 0, AUTHORITY: 0/,
+      );
     },
   );
 

@@ -3,7 +3,10 @@ import { readReply } from "./ask_server.ts";
 import { RCODE, readQuery, TYPE, writeQuery, writeReply } from "./dns_message.ts";
 
 const QUERY = writeQuery(7, ["Edge", "example", "com"], TYPE.NS);
-const answers = [{ type: "NS", target: ["ns\x1b", "example", "com"] }, { type: "AAAA", address: "2001:db8::1" }] as const;
+const answers = [{ type: "NS", target: ["ns\x1b", "example", "com"] }, {
+  type: "AAAA",
+  address: "2001:db8::1",
+}] as const;
 const REPLY = writeReply(readQuery(QUERY)!, { rcode: RCODE.NOERROR, answers }, 512);
 
 test("names are read through their pointers, without control characters", () => {
