@@ -97,6 +97,7 @@ test("when the CNAME is lost, one validation fails, and a host gets its own cert
   await world.run(70 * DAY, DAY);
   expect([ordered(world), servedAs(world, HOST)]).toEqual([[WILDCARD, WILDCARD, HOST], HOST]);
   expect(ann.agent!.findings()).toMatchObject([{ code: "certificate-not-renewed", subject: WILDCARD }]);
+  expect(ann.log.filter((line) => line.startsWith("warn:"))).toEqual([expect.stringContaining(`${ALIAS}. CNAME`)]);
 });
 
 test("a host keeps the wildcard that is no longer published until it has its own certificate", async () => {

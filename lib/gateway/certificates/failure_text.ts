@@ -13,11 +13,7 @@ const NO_TEXT = ["dns", "unauthorized", "incorrectResponse"];
  * the delegated name if the order has used the DNS challenge.
  */
 export function failureText(error: unknown, host: string, authorityUrl: string, zone?: string): string {
-  if (error instanceof AcmeError) {
-    const lacksText = zone !== undefined && error.status === "invalid" && NO_TEXT.includes(error.type) &&
-      !error.message.includes("CAA");
-    return `${lacksText ? challengeAdvice(host, zone) : refusalText(error, host, authorityUrl)} (${error.message})`;
-  }
+  if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl, zone)} (${error.message})`;
   // Strip the advice for programmers that the runtime appends.
   const reason = toCellError(error).message.replace(/\.? For more information.*/s, "");
   const code = String(errorCode(error));
@@ -33,11 +29,13 @@ function refusalText(
   { type, message, status, isRateLimit, isTemporary }: AcmeError,
   host: string,
   authorityUrl: string,
+  zone: string | undefined,
 ): string {
   if (isRateLimit) return "a limit of the authority is reached: Cell orders again when it ends";
   if (type === "dns" && /SERVFAIL|DNSSEC|timed out/i.test(message)) {
     return `the name servers of ${host} fail: check them, and the domain's DNSSEC records`;
   }
+  if (zone !== undefined && status === "invalid" && NO_TEXT.includes(type)) return challengeAdvice(host, zone);
   if (type === "connection" && /secondary validation/i.test(message)) {
     return "port 80 is closed to a part of the internet: open it to all countries";
   }
