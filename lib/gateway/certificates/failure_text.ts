@@ -1,12 +1,19 @@
 import { errorCode, shortened, toCellError } from "../../base/mod.ts";
 import { AcmeError } from "../acme/mod.ts";
+import { challengeAdvice } from "./dns_challenge.ts";
 
 /** Matches the errors for a name without a DNS address, which some authorities report as a failed connection. */
 const NO_ADDRESS = /could not resolve|no such host|NXDOMAIN|no valid (?:A|IP)/i;
 
-/** Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. */
-export function failureText(error: unknown, host: string, authorityUrl: string): string {
-  if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl)} (${error.message})`;
+/** The types of errors with which a DNS challenge fails if its TXT record is not found. */
+const NO_TEXT = ["dns", "unauthorized", "incorrectResponse"];
+
+/**
+ * Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. `zone` is
+ * the delegated name if the order has used the DNS challenge.
+ */
+export function failureText(error: unknown, host: string, authorityUrl: string, zone?: string): string {
+  if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl, zone)} (${error.message})`;
   // Strip the advice for programmers that the runtime appends.
   const reason = toCellError(error).message.replace(/\.? For more information.*/s, "");
   const code = String(errorCode(error));
@@ -22,11 +29,13 @@ function refusalText(
   { type, message, status, isRateLimit, isTemporary }: AcmeError,
   host: string,
   authorityUrl: string,
+  zone: string | undefined,
 ): string {
   if (isRateLimit) return "a limit of the authority is reached: Cell orders again when it ends";
   if (type === "dns" && /SERVFAIL|DNSSEC|timed out/i.test(message)) {
     return `the name servers of ${host} fail: check them, and the domain's DNSSEC records`;
   }
+  if (zone !== undefined && status === "invalid" && NO_TEXT.includes(type)) return challengeAdvice(host, zone);
   if (type === "connection" && /secondary validation/i.test(message)) {
     return "port 80 is closed to a part of the internet: open it to all countries";
   }
