@@ -137,7 +137,7 @@ async function act(
 async function remove(program: Program, node: string, recovery: string | undefined): Promise<void> {
   const key = recovery === undefined
     ? undefined
-    : await (await import("./recovery_key_file.ts")).readRecoveryFile(recovery);
+    : await (await import("../options/recovery_key_file.ts")).readRecoveryFile(recovery);
   await using agent = await connectToAgent();
   const warningsFor = await (await import("../store/consensus/member_loss_warnings.ts")).lossWarnings(program);
   const kept = await keptOrWarn(agent);

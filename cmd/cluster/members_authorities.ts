@@ -4,7 +4,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { certainlyNotStarted, type Code, MS, retryWithin, toCellError } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
-import { createRecoveryFile, newRecoveryKey, readRecoveryFile } from "./recovery_key_file.ts";
+import { createRecoveryFile, newRecoveryKey, readRecoveryFile } from "../options/recovery_key_file.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";

@@ -41,13 +41,20 @@ export function clusterReport(
   const entries = [
     ...members.filter(({ state }) => state === "failed").map((one) => entryOf(failureOf(one, members, fleet))),
     ...fleet.services.flatMap(keptEntries),
-    ...answers.flatMap(nodeEntries),
+    ...withOneLoss(answers.flatMap(nodeEntries)),
     ...ofFleet("records-refused", refusedText(fleet)),
   ];
   const linesOf = (list: Entry["list"]): string[] => entries.filter((one) => one.list === list).map(({ line }) => line);
   const problems = linesOf("problems");
   const warnings = linesOf("warnings");
   return { healthy: problems.length === 0, problems, warnings, findings: entries.map(({ finding }) => finding) };
+}
+
+/** Every node reports that no public node is left. */
+function withOneLoss(entries: readonly Entry[]): Entry[] {
+  const isLoss = ({ finding }: Entry): boolean => finding.code === "no-public-node";
+  const first = entries.find(isLoss);
+  return entries.filter((entry) => entry === first || !isLoss(entry));
 }
 
 function entryOf(finding: Finding): Entry {

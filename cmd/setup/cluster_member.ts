@@ -5,6 +5,7 @@ import {
   isPrivateAddress,
   MINUTE,
   MS,
+  NOT_REACHABLE,
   SECOND,
   toCellError,
 } from "../../lib/base/mod.ts";
@@ -12,6 +13,7 @@ import { joinWarnings } from "../../lib/deploy/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
+import { absentPublicNodes } from "../domains/public_nodes.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
 import { shareConnection, THIS_MACHINE } from "../remote/ssh.ts";
@@ -33,6 +35,8 @@ export interface ClusterMember {
    * has no peers yet.
    */
   readonly preset: string | undefined;
+  /** What `admit` does to a machine that is no member yet. */
+  readonly steps: readonly string[];
   /** Whether the node that has printed this `ClusterStatus` is in the same cluster. The text is empty if no agent runs. */
   sharesClusterWith(statusJson: string): boolean;
   /**
@@ -47,10 +51,19 @@ export interface ClusterMember {
   contact(shell: HostShell): Promise<string[]>;
   /** Returns the warnings of `cell join` about the cluster's data. They fail no setup. */
   joinWarnings(): Promise<string[]>;
+  /** Says what is left to do if the new public node on `newHost` replaces lost ones. */
+  stepsLeft(newHost: string): Promise<string[]>;
 }
 
-/** Connects to the agent of `host` as `--remote` does, for the rest of this process. */
-export async function connectToMember(host: string, isDryRun: boolean): Promise<ClusterMember> {
+/**
+ * Connects to the agent of `host` as `--remote` does, for the rest of this process. With a `recoveryKey`,
+ * `admit` first makes that node an authority.
+ */
+export async function connectToMember(
+  host: string,
+  isDryRun: boolean,
+  recoveryKey: Uint8Array | undefined,
+): Promise<ClusterMember> {
   await shareConnection(host);
   useServerNode(await openSession(host, reportAndExit), host);
   const agent = await connectToAgent();
@@ -64,12 +77,18 @@ export async function connectToMember(host: string, isDryRun: boolean): Promise<
     const other: ClusterStatus | null = JSON.parse(statusJson || "null");
     return other?.cluster === status.cluster && !isOut(other);
   };
+  const promotes = recoveryKey !== undefined && !status.authority;
   return {
+    steps: [
+      ...promotes ? [`make ${status.node} an authority, with the recovery key`] : [],
+      `join the cluster of ${host}, with its preset`,
+    ],
     sharesClusterWith,
     preset: nodes.find(({ id }) => id === status.nodeId)?.preset || undefined,
     async admit(shell) {
       // The node may already be a member, if its agent was not running during planning.
       if (sharesClusterWith(await statusJsonOf(shell))) return;
+      if (promotes) await agent.promote(status.nodeId, recoveryKey);
       try {
         await join(agent, shell);
       } catch (error) {
@@ -86,6 +105,14 @@ export async function connectToMember(host: string, isDryRun: boolean): Promise<
       }
     },
     joinWarnings: () => joinWarnings(agent),
+    async stepsLeft(newHost) {
+      const lost = await absentPublicNodes(agent);
+      const remote = newHost === THIS_MACHINE ? "" : ` --remote ${newHost}`;
+      return lost.flatMap((node) => [
+        `The public node ${node} is ${NOT_REACHABLE}. If it is gone for good, point its DNS records at this machine.`,
+        `Then take over what waits for it: cell data takeover ${node}${remote}`,
+      ]);
+    },
     async contact(shell) {
       const { nodeId, node, addresses, nodePort }: ClusterStatus = JSON.parse(await statusJsonOf(shell));
       const targets = nodePort === null ? [] : addresses.map((address) => formatAddress(address, nodePort));

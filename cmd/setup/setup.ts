@@ -9,6 +9,7 @@ import type { RestoreRequest } from "../../lib/backup/cluster/restore/mod.ts";
 import { nodeFileText, nodeIdOfHost } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
+import { readRecoveryFile } from "../options/recovery_key_file.ts";
 import { checkedHost } from "../remote/remote_option.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
@@ -42,6 +43,7 @@ import { planSshdKeys, planSshdRemoval } from "./sshd_keys.ts";
 interface SetupOptions {
   readonly public?: true;
   readonly join?: string;
+  readonly recovery?: string;
   readonly from?: string;
   readonly packages: boolean;
   readonly restore?: string;
@@ -76,6 +78,7 @@ export function command(): AnyCommand {
     .argument("[host]", "an ssh host (default: this machine)", (host) => checkedHost(host, "host"))
     .option("--public", "serve ports 80 and 443; accepts Let's Encrypt's terms")
     .option("--join <host>", "join the cluster of this ssh host", (host) => checkedHost(host, "--join"))
+    .option("--recovery <file>", "with this key, if --join has no authority")
     .option("--from <path>", "a binary, or make release's folder (default: this one)")
     .addOption(
       new Option("--restore <place>", "become the node of this backup; --yes skips the question").argParser(parsePlace)
@@ -96,6 +99,7 @@ export function command(): AnyCommand {
       if (options.restore === undefined && (options.envFile ?? options.at) !== undefined) {
         throw new UsageError("--env-file and --at need --restore");
       }
+      if (options.recovery !== undefined && options.join === undefined) throw new UsageError("--recovery needs --join");
       const isRestore = options.restore !== undefined && !options.dryRun;
       const restore = isRestore ? await restoreRequestOf(options.restore!, options) : undefined;
       const shell = new HostShell(host);
@@ -118,7 +122,10 @@ async function installation(
   const isPublic = options.public === true;
   const binary = await obtainBinary(facts.platform, options.from);
   assertNothingInTheWay(facts, binary);
-  const member = options.join === undefined ? undefined : await connectToMember(options.join, options.dryRun === true);
+  const recoveryKey = await readRecoveryFile(options.recovery);
+  const member = options.join === undefined
+    ? undefined
+    : await connectToMember(options.join, options.dryRun === true, recoveryKey);
   const reached = host && await reachedAddress(host);
   const address = reached && isAdvertised(reached, facts, isPublic || options.restore !== undefined)
     ? reached
@@ -159,7 +166,7 @@ async function carryOut(
   const { dryRun, json, remove } = options;
   const titles = [
     ...[...packages, ...steps, ...lateSteps].map(({ title }) => title),
-    ...member?.sharesClusterWith(cluster) === false ? [`join the cluster of ${options.join}, with its preset`] : [],
+    ...member?.sharesClusterWith(cluster) === false ? member.steps : [],
     ...options.restore === undefined ? [] : [`restore the node from ${options.restore}`],
   ];
   const intent = titles.length === 0 ? "has nothing to change" : dryRun ? "would:" : "will:";
@@ -204,5 +211,6 @@ async function carryOut(
     const remote = shell.host === THIS_MACHINE ? "" : ` --remote ${shell.host}`;
     say(`There is no backup yet: cell backup --to s3://BUCKET/PREFIX --env-file .env.s3${remote}`);
   }
+  if (options.public) { for (const step of await member?.stepsLeft(shell.host) ?? []) say(escapeControls(step)); }
   say(`done: Cell runs on ${shell.host}${membership}`);
 }

@@ -111,7 +111,7 @@ export { FleetDriver } from "./fleet_driver.ts";
 export type { Fleet } from "./fleet_interface.ts";
 export { DesiredStateEditor } from "./desired_state_editor.ts";
 export { FleetService } from "./fleet_service.ts";
-export { canaryOf } from "./core/mod.ts";
+export { canaryOf, isPublicNode, LAPTOP_LABEL } from "./core/mod.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
 export {

@@ -72,7 +72,9 @@ async function loseVps(newName: string, replace: (reader: Reader) => Promise<voi
 describe.skipIf(!IS_SOAK || lacksPublicStage() || lacksSsh() || lacksTools("unshare"))("a lost VPS is replaced", () => {
   test("through another authority", () =>
     loseVps("vps2", async (reader) => {
-      for (const line of commandsOf("With another authority")) await reader.type(line);
+      for (const line of ["With another authority", "Retiring the lost node"].flatMap(commandsOf)) {
+        await reader.type(line);
+      }
     }), SOAK_LIMIT_MS);
 
   test("from its backup", () =>

@@ -110,6 +110,9 @@ export async function replaceVps(production: Production, fromBackup: boolean): P
     await stage.type([install!, copy!, `ssh root@vps '${onServer.join(" && ")}'`]);
   }
   await stage.type(stage.recipe(REPLACING, fromBackup ? "With a backup of the VPS" : "With another authority"));
+  if (!fromBackup) {
+    await stage.type(stage.recipe(REPLACING, "Retiring the lost node", { "takeover": "takeover --yes" }));
+  }
   await stage.pointDomainsAt(vps, production.hosts);
   await Promise.all(production.hosts.map((host) => stage.cell(`domains renew ${host}`)));
   await production.expectService(BACK_MS_MAX, "the change of DNS");

@@ -127,9 +127,10 @@ export class Agent implements AgentProcess {
   }
 
   async findings(): Promise<KnownFinding[]> {
-    const { cluster, domains, kept, events } = this.parts;
+    const { cluster, domains, kept, events, backup: { places } } = this.parts;
     return [
       ...domains.certificateFindings(),
+      ...domains.replacement.findings(places.isOn ? places.place : undefined),
       ...kept.leases.node?.findings() ?? [],
       ...this.parts.backup.findings(),
       ...kept.images.findings(),

@@ -1,7 +1,7 @@
 import { CellError, Notifier, repeatAligned, SECOND } from "../../base/mod.ts";
 import { type Fleet, obeys } from "../../fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { PeerGateway, PublicNode } from "../../gateway/certificates/mod.ts";
+import type { PeerGateway, PublicNode, SpareCopies } from "../../gateway/certificates/mod.ts";
 import { keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type {
@@ -13,6 +13,7 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { hasPublicGateway, type LocalServices } from "../services/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
+import { ReplacementAdapter } from "./replacement_adapter.ts";
 
 const GATEWAY = "gateway";
 /** How long after its start an agent waits for an expected public gateway before it reports that there is none. */
@@ -36,9 +37,12 @@ export class DomainsAdapter implements DomainsApi {
   readonly #startedAtMs = performance.now();
   /** Notified each time a gateway is heard after it has tried to open its listeners. */
   readonly #reported = new Notifier();
+  readonly replacement: ReplacementAdapter;
   #node: PublicNode | undefined;
+  #spares: SpareCopies | undefined;
 
   constructor(private readonly options: DomainsAdapterOptions) {
+    this.replacement = new ReplacementAdapter({ ...options, publicRecords: () => this.#node?.records });
     options.cluster.answer({
       certificateVersions: (caller) => {
         const { exchange } = this.#public();
@@ -51,7 +55,7 @@ export class DomainsAdapter implements DomainsApi {
 
   /** The findings about certificates. */
   certificateFindings(): KnownFinding[] {
-    return this.#node?.isPublic ? this.#node.findings() : [];
+    return this.#node?.isPublic ? [...this.#node.findings(), ...this.#spares!.findings()] : [];
   }
 
   /** Returns a gateway's certificates; null if it has loaded them. The gateway counts as present until `gone` aborts. */
@@ -76,7 +80,7 @@ export class DomainsAdapter implements DomainsApi {
   }
 
   setCertificate(host: string, pem: CertificatePem | null): Promise<void> {
-    return outsideCalls(() => this.#public().setOwn(host, pem));
+    return outsideCalls(() => this.#public().setOwn(host, pem).then(() => this.#spares!.work()));
   }
 
   renewCertificate(host: string, recentMs?: number): Promise<void> {
@@ -90,7 +94,7 @@ export class DomainsAdapter implements DomainsApi {
 
   async #load(gateway: PublicGateway): Promise<PublicNode> {
     const { local, cluster, fleet, log } = this.options;
-    const { PublicNode, sealedFiles } = await import("../../gateway/certificates/mod.ts");
+    const { PublicNode, sealedFiles, SpareCopies } = await import("../../gateway/certificates/mod.ts");
     const { AcmeClient } = await import("../../gateway/acme/mod.ts");
     if (this.#node !== undefined) return this.#node;
     const node = this.#node = new PublicNode(gateway, {
@@ -98,7 +102,7 @@ export class DomainsAdapter implements DomainsApi {
       authorityFor: (settings) => new AcmeClient(settings, fleet.ended),
       sites: () => local.sites.owners().sites(),
       gateways: () => this.#otherGateways(),
-      knowsCluster: () => fleet.view?.isListening !== true,
+      knowsCluster: () => fleet.view?.isListening !== true && !this.#spares!.areAwaited,
       nodeId: () => fleet.view?.self.id ?? "",
       removedNodes: () => cluster.network?.revoked() ?? [],
       wallMs: Date.now,
@@ -106,6 +110,7 @@ export class DomainsAdapter implements DomainsApi {
       onChange: () => this.changed.notify(),
       log,
     });
+    this.#spares = new SpareCopies(node.records, this.replacement);
     outsideCalls(() => repeatAligned(WORK_MS, fleet.ended, () => void this.#work(node)));
     return node;
   }
@@ -114,7 +119,7 @@ export class DomainsAdapter implements DomainsApi {
     const { fleet, local } = this.options;
     // Without the fleet's records, the hosts of other nodes would seem to be gone.
     await fleet.loaded();
-    if (!local.isEnding) await node.work();
+    if (!local.isEnding) await Promise.all([node.work(), node.isPublic && this.#spares!.work()]);
   }
 
   #otherGateways(): PeerGateway[] {

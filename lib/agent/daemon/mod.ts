@@ -8,6 +8,9 @@
  * (`gateway_autodeploy.ts`), and signs an author's weekly `alive` record for the registry
  * (`publisher_keepalive_timer.ts`).
  *
+ * **The last public node can be replaced.** `replacement_adapter.ts` keeps spare copies of its certificates, and
+ * `public_node_loss.ts` has the findings about its loss.
+ *
  * **The parts have one order.** `phases.ts` declares it, with the reason for each place. `Lifecycle` follows it upward to
  * start and to resume, and downward to pause for an upgrade, to stop, and to give way to another agent. A new part is
  * built in `AgentParts`, and listed in a phase after those that it relies on.

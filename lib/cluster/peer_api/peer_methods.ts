@@ -332,6 +332,28 @@ export const PEER_METHODS = {
     timeoutMs: 5 * SECOND,
   },
 
+  /** Returns the versions of the certificate records that this node keeps for a new public node. Any node answers. */
+  spareCertificateVersions: {
+    since: "0.5.0",
+    from: "manager",
+    params: [],
+    result: { kind: "array", items: { kind: "object", properties: recordVersion }, maxItems: CERTIFICATE_RECORDS_MAX },
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
+  /** Like `exchangeCertificates`, for a node that need not be public. It fails if the records are not on its disk. */
+  exchangeSpareCertificates: {
+    since: "0.5.0",
+    from: "manager",
+    params: [
+      { name: "records", type: certificateRecords },
+      { name: "wanted", type: { kind: "array", items: recordKey, maxItems: CERTIFICATE_BATCH_MAX } },
+    ],
+    result: certificateRecords,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
+
   /** Merges the caller's state of `cell notify`, and returns this node's. Both are JSON, and contain the URLs. */
   exchangeNotify: {
     from: "manager",

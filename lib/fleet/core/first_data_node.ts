@@ -7,7 +7,7 @@ import { type ChoiceContext, reportsOf } from "./service_plan.ts";
 export const PUBLIC_LABEL = "_public";
 
 /** Whether visitors arrive at a node. */
-export function isPublicNode({ labels }: MemberNode): boolean {
+export function isPublicNode({ labels }: Pick<MemberNode, "labels">): boolean {
   return labels[PUBLIC_LABEL] !== undefined;
 }
 

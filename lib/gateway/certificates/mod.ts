@@ -7,6 +7,8 @@
  * sealed file in `keys/` (`record_store.ts`). Public nodes exchange their records, and the later version of a record
  * wins (`record_exchange.ts`). So the backoff and an unfinished order survive a restart and the loss of a node.
  *
+ * **A few other nodes keep spare copies** (`spare_copies.ts`), so the certificates outlive the last public node.
+ *
  * **One node orders, without a lock** (`renewer.ts`). The public nodes are ranked by id, and a node acts when the nodes
  * ranked before it have not changed the attempt for a while. In a partition both sides may order, which is harmless.
  *
@@ -16,7 +18,7 @@
  * **Invariants.**
  * - Only a published host causes an order, never a request or a handshake.
  * - All reachable public nodes have a challenge before the authority is asked to validate it.
- * - A node exchanges records only with public nodes that are among its managers.
+ * - A node exchanges records only with nodes that are among its managers.
  *
  * **Rejected**: a lease in the Raft store, because certificates would expire while it has no majority; the fleet's
  * records, which every node gets; and answering challenges from the account's key alone, which would let a thief of
@@ -25,4 +27,13 @@
 export { readCertificate } from "./certificate.ts";
 export { PublicNode } from "./public_node.ts";
 export type { PeerGateway } from "./record_exchange.ts";
+export { RecordStore } from "./record_store.ts";
 export { sealedFiles } from "./sealed_files.ts";
+export {
+  answerSpares,
+  forgetExpired,
+  SpareCopies,
+  type SpareCopiesOptions,
+  type SparePeer,
+  spareVersions,
+} from "./spare_copies.ts";

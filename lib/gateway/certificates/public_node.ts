@@ -72,6 +72,10 @@ export class PublicNode {
     this.#authority = options.authorityFor(gateway);
   }
 
+  get records(): RecordStore {
+    return this.#store;
+  }
+
   get isPublic(): boolean {
     return this.#attached.size > 0 || this.options.steadyMs() - this.#detachedAtMs < GATEWAY_GAP_MS_MAX;
   }

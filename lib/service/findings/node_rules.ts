@@ -228,6 +228,24 @@ export const NODE_RULES = {
     meaning: "Two public nodes share no certificates or challenges.",
     advice: "Add each node to `managers` in the other's `node.toml`, and run `cell restart nucleus` on both.",
   },
+  "certificates-not-spared": {
+    severity: "note",
+    meaning: "No node keeps a spare copy of the certificates, so a new public node would lack them.",
+    advice: "Upgrade the node that the finding names, or add it and the public node to each other's `managers`.",
+  },
+  "no-public-node": {
+    severity: "warning",
+    fails: "cluster",
+    isQuiet: true,
+    namesService: true,
+    meaning: "No public node is reachable. Unless only this node is cut off, the sites are offline.",
+    advice: "Bring the node back. If it is gone for good, run the commands that the finding gives.",
+  },
+  "public-node-irreplaceable": {
+    severity: "note",
+    meaning: "The only public node is the only authority and has no backup, so no machine could replace it.",
+    advice: "Run `cell backup --to PLACE`, or make another node an authority with `cell members promote`.",
+  },
   "certificates-not-stored": {
     severity: "warning",
     blocksUpgrade: true,

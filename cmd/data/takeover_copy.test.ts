@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { restoredOrder } from "./restored_files.ts";
-import { consequencesOf } from "./takeover.ts";
+import { consequencesOf } from "./takeover_copy.ts";
 
 test.each([[[], "bob"], [["vps"], "vps and bob"]])(
   "a takeover names a node that was shut down, beside %j",
