@@ -1,6 +1,6 @@
 /** `cell data takeover` for all that waits for a lost node, or in an application, after one question. */
-import { CellError, mapConcurrent, OutcomeError, succeeds, toCellError } from "../../lib/base/mod.ts";
-import { isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
+import { CellError, mapConcurrent, OutcomeError, succeeds, toCellError, unmetCondition } from "../../lib/base/mod.ts";
+import { type FleetNode, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { asksForJson } from "../command/json_option.ts";
@@ -29,13 +29,19 @@ export async function findGroup(operand: string): Promise<KeptService[] | undefi
   const named = nodes.filter(({ id, name }) => name === operand || isIdOf(operand, id));
   if (named.length === 0) return undefined;
   // The replacement of a lost node may have its name.
-  const lost = named.filter(({ isLive }) => !isLive).map(({ id }) => id);
+  const lost = named.filter(({ isLive }) => !isLive);
   if (lost.length === 0) {
     throw new CellError("FAILED_PRECONDITION", `${operand} is not lost. To take its services off it: cell drain`);
   }
-  return services.filter(({ name, holders, copies = [] }) =>
-    isListed(name) && !ROLES.includes(name) && [...holders, ...copies].some(({ nodeId }) => lost.includes(nodeId))
+  return services.filter((kept) =>
+    isListed(kept.name) && !ROLES.includes(kept.name) && lost.some((node) => concerns(kept, node))
   );
+}
+
+/** Whether a node has a replica or a copy of a service, or would have one if it were live. */
+function concerns({ holders, copies = [], where }: KeptService, { id, labels }: FleetNode): boolean {
+  if ([...holders, ...copies].some(({ nodeId }) => nodeId === id)) return true;
+  return holders.length === 0 && unmetCondition(where, labels) === undefined;
 }
 
 /** Takes over those of the services that need it. One failure does not stop the others, and fails the command. */
@@ -68,22 +74,37 @@ export async function takeOverGroup(services: readonly KeptService[], yes: true 
 
 /** Throws for a service that would start empty, because one answer for many services must not decide that. */
 async function planIfNeeded(agent: AgentClient, kept: KeptService): Promise<Takeover[]> {
-  const { name, holders, copies = [] } = kept;
+  const { name, isPinned } = kept;
   const status = await agent.dataStatus(name);
-  const isPlaced = holders.some(({ state, wanted }) => wanted > 0 && state !== "missing");
-  let plan: Takeover;
-  if (status.isUncopied) {
-    const isBeingReplaced = holders.some(({ replacedInMs }) => replacedInMs !== null);
-    if (isPlaced || isBeingReplaced || kept.problems.length === 0) return [];
-    plan = await planMoveHere(agent, name, status);
-  } else {
-    const isStoppedSafely = kept.isStopped && copies.some(({ isLive, isCurrent }) => isLive && isCurrent);
-    if (isStoppedSafely || hasEnoughCopies(await surveyData(name))) return [];
-    plan = await planCopyTakeover(name, undefined);
+  if (!await (status.isUncopied ? isStranded(agent, kept) : lacksCopies(kept))) return [];
+  const plan = await (status.isUncopied ? planMoveHere(agent, name, status) : planCopyTakeover(name, undefined));
+  // Only its own nodes have the code of a service without placement, unless a backup has brought it here.
+  const anew = isPinned && !status.isUnrestored ? `run cell rm ${name}, and deploy it again` : undefined;
+  if (plan.lacksData || status.isUnrestored) {
+    const advice = anew === undefined ? `To start it without: cell data takeover ${name}` : `To start it empty, ${anew}`;
+    throw new CellError("FAILED_PRECONDITION", `no reachable node has its data. ${advice}`);
   }
-  if (!plan.lacksData && !status.isUnrestored) return [plan];
-  throw new CellError(
-    "FAILED_PRECONDITION",
-    `no reachable node has its data. To start it without: cell data takeover ${name}`,
+  if (anew === undefined) return [plan];
+  const withAdvice = (error: unknown): never => {
+    const { code, message } = toCellError(error);
+    throw new CellError(code, `${message}. If only the lost node has its code or secrets, ${anew}`);
+  };
+  return [{ ...plan, run: () => plan.run().catch(withAdvice) }];
+}
+
+/** Whether no live node has a service without `[cell.data]`, and the cluster will not give it one by itself. */
+async function isStranded(agent: AgentClient, kept: KeptService): Promise<boolean> {
+  const live = (await agent.members()).filter(({ state }) => state === "alive" || state === "suspect");
+  const isPlaced = kept.holders.some(({ nodeId, wanted }) =>
+    live.some(({ id }) => id === nodeId) && (wanted > 0 || kept.wanted === 0)
   );
+  if (isPlaced || kept.release === null) return false;
+  if (kept.isPinned || kept.waitsFor !== undefined) return true;
+  return live.every(({ name }) => kept.unfit.some(({ node }) => node === name));
+}
+
+/** Whether a service with `[cell.data]` has no owner, or too few copies for writes. A stopped one needs only a copy. */
+async function lacksCopies({ name, isStopped, copies = [] }: KeptService): Promise<boolean> {
+  if (isStopped && copies.some(({ isLive, isCurrent }) => isLive && isCurrent)) return false;
+  return !hasEnoughCopies(await surveyData(name));
 }

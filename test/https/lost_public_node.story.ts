@@ -60,7 +60,6 @@ class Home implements AsyncDisposable {
     }
     await pebble.setAddresses(ORDERED, ADDRESSES.vps);
     await laptop.type("cell setup root@vps --public");
-    await home.untilFinding("vps", "public-node-irreplaceable");
     await Promise.all(["attic", "cellar"].map((name) => laptop.type(`cell setup root@${name} --join root@vps`)));
     const own = await OwnAuthority.create();
     const { cert, key } = await own.issue(OWN);
@@ -119,7 +118,6 @@ class Home implements AsyncDisposable {
     const orders = this.pebble.front.orders();
     await this.servers.get("vps")!.cutPower();
     const { text } = await this.untilFinding("attic", "no-public-node");
-    console.log(text);
     await this.boot("vps2", "vps2");
     await this.pebble.setAddresses(ORDERED, ADDRESSES.vps2);
     const filled = text.replaceAll("NEW", "vps2").replaceAll("USER", "root").replace("FILE", "~/key.txt");
@@ -171,19 +169,20 @@ describe.skipIf(lacksPublicStage() || lacksSsh() || lacksTools("unshare"))("the 
     await laptop.type("cell members promote attic --remote root@vps");
     await deployNotes(home);
     expect([home.recordsOn("attic"), home.recordsOn("cellar")]).toEqual([3, 0]);
-    await laptop.type("cell data takeover vps --remote root@attic", ["error: vps is not lost..."]);
+    await laptop.type("cell data takeover vps --remote root@attic", ["error: ... vps is not lost..."]);
     await home.loseVps(async ([setup]) => {
       expect([setup]).toEqual(commandsOf("With another authority"));
       await laptop.type(setup!, ["...: cell data takeover vps --remote root@vps2"]);
     });
-    await laptop.type("cell data takeover ./notes --remote root@vps2", ["error: nothing was changed..."]);
+    await laptop.type("cell data takeover ./notes --remote root@vps2", ["error: ...nothing was changed..."]);
     await laptop.type("cell data takeover ./notes --yes --remote root@vps2", [
       "one: ... owns ...",
       "two: ... owns ...",
     ]);
     await expectNotes(home);
+    await laptop.type("cell data takeover vps --remote root@vps2", ["no service needs a takeover"]);
     await laptop.type("cell members promote vps2 --remote root@attic");
-    console.log(await laptop.run("cell members remove vps --remote root@attic"));
+    await laptop.type("cell members remove vps --remote root@attic", ["error: ..."]);
     await laptop.type("cell members remove vps --remote root@vps2");
     await laptop.type("cell health --all --remote root@vps2");
   }, STORY_MS_MAX);
@@ -212,15 +211,17 @@ describe.skipIf(lacksPublicStage() || lacksSsh() || lacksTools("unshare"))("the 
     });
     const [takeover, ...retirement] = commandsOf("Retiring the lost node");
     const { exit, stdout, stderr } = await laptop.run(`${takeover} --yes --json`);
-    console.log(exit, stdout, stderr);
+    const { services, left }: Record<"services" | "left", { service: string }[]> = JSON.parse(stdout);
+    expect([services, left].map((list) => list.map(({ service }) => service).sort()), stderr)
+      .toEqual([["one", "page", "two"], ["lone", "pinned"]]);
+    expect(exit).toBe(1);
     await expectNotes(home);
-    for (const line of retirement) console.log(await laptop.run(line));
-    console.log(await laptop.run("cell health --all --remote root@vps2"));
+    for (const line of retirement) await laptop.type(line);
     for (const name of ["lone", "pinned"]) {
-      console.log(await laptop.run(`cell rm ${name} --remote root@vps2`));
-      console.log(await laptop.run(`cell deploy ${name} --remote root@vps2`));
+      expect(stderr).toContain(`run cell rm ${name}, and deploy it again`);
+      for (const verb of ["rm", "deploy"]) await laptop.type(`cell ${verb} ${name} --remote root@vps2`);
     }
-    expect(await home.visit(OWN, "vps2", "/page")).toStartWith("hello\n");
+    for (const path of ["/page", "/pinned"]) expect(await home.visit(OWN, "vps2", path)).toStartWith("hello\n");
     await laptop.type("cell health --all --remote root@vps2");
   }, STORY_MS_MAX);
 

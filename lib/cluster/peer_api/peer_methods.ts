@@ -341,7 +341,7 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 5 * SECOND,
   },
-  /** Like `exchangeCertificates`, for a node that need not be public. It fails if the records are not on its disk. */
+  /** Like `exchangeCertificates`, for a node that need not be public. */
   exchangeSpareCertificates: {
     since: "0.5.0",
     from: "manager",

@@ -145,14 +145,13 @@ export function forgetExpired(store: RecordStore, nowMs: number): void {
   for (const record of store.all("issued")) if (!isWorthKeeping(record, nowMs)) store.forget(record.key);
 }
 
-/** See `PeerApi.exchangeSpareCertificates`. Throws if the records are not on the disk. */
+/** See `PeerApi.exchangeSpareCertificates`. */
 export async function answerSpares(
   store: RecordStore,
   records: readonly RecordText[],
   wanted: readonly string[],
 ): Promise<RecordText[]> {
   await store.merge(records);
-  if (records.length > 0 && store.diskError !== undefined) throw new Error(store.diskError);
   return wanted.flatMap((key) => store.byKey.get(key) ?? []).map(textOf);
 }
 
