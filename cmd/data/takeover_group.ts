@@ -81,7 +81,9 @@ async function planIfNeeded(agent: AgentClient, kept: KeptService): Promise<Take
   // Only its own nodes have the code of a service without placement, unless a backup has brought it here.
   const anew = isPinned && !status.isUnrestored ? `run cell rm ${name}, and deploy it again` : undefined;
   if (plan.lacksData || status.isUnrestored) {
-    const advice = anew === undefined ? `To start it without: cell data takeover ${name}` : `To start it empty, ${anew}`;
+    const advice = anew === undefined
+      ? `To start it without: cell data takeover ${name}`
+      : `To start it empty, ${anew}`;
     throw new CellError("FAILED_PRECONDITION", `no reachable node has its data. ${advice}`);
   }
   if (anew === undefined) return [plan];

@@ -1,7 +1,13 @@
 import { expect, test } from "bun:test";
 import { type LossFacts, type LossNode, publicNodeFindings } from "./public_node_loss.ts";
 
-const node = (name: string): LossNode => ({ id: `${name}-0123456789`, name, isLive: true, isDrained: false, labels: {} });
+const node = (name: string): LossNode => ({
+  id: `${name}-0123456789`,
+  name,
+  isLive: true,
+  isDrained: false,
+  labels: {},
+});
 const ATTIC = node("attic");
 const CELLAR = node("cellar");
 const VPS = { ...node("vps"), labels: { _public: "1" } };
