@@ -1,6 +1,6 @@
 /** `cell data takeover` for all that waits for a lost node, or in an application, after one question. */
-import { CellError, mapConcurrent, OutcomeError, succeeds, toCellError, unmetCondition } from "../../lib/base/mod.ts";
-import { type FleetNode, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
+import { CellError, mapConcurrent, OutcomeError, succeeds, toCellError, unmetCondition, withBuiltInLabels } from "../../lib/base/mod.ts";
+import { type FleetNode, isIdOf, type KeptService, type Member } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { asksForJson } from "../command/json_option.ts";
@@ -33,14 +33,17 @@ export async function findGroup(operand: string): Promise<KeptService[] | undefi
   if (lost.length === 0) {
     throw new CellError("FAILED_PRECONDITION", `${operand} is not lost. To take its services off it: cell drain`);
   }
+  const members = await agent.members();
   return services.filter((kept) =>
-    isListed(kept.name) && !ROLES.includes(kept.name) && lost.some((node) => concerns(kept, node))
+    isListed(kept.name) && !ROLES.includes(kept.name) && lost.some((node) => concerns(kept, node, members))
   );
 }
 
 /** Whether a node has a replica or a copy of a service, or would have one if it were live. */
-function concerns({ holders, copies = [], where }: KeptService, { id, labels }: FleetNode): boolean {
-  if ([...holders, ...copies].some(({ nodeId }) => nodeId === id)) return true;
+function concerns({ holders, copies = [], where }: KeptService, node: FleetNode, members: Member[]): boolean {
+  if ([...holders, ...copies].some(({ nodeId }) => nodeId === node.id)) return true;
+  const { region = "", zone = "" } = members.find(({ id }) => id === node.id) ?? {};
+  const labels = withBuiltInLabels(node.labels, { node: node.name, region, zone });
   return holders.length === 0 && unmetCondition(where, labels) === undefined;
 }
 
