@@ -12,7 +12,7 @@ import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { Finding } from "../../lib/service/agent_api/mod.ts";
 import { HomeNetwork } from "../harness/home_network.ts";
 import { ADDRESSES, type HomeMachine, INTERNET_ADDRESS, lacksSsh, until } from "../harness/mod.ts";
-import { recipe } from "../recipes/manual.ts";
+import { advice, recipe } from "../recipes/manual.ts";
 import { BlankServer } from "../tutorials/fixtures/blank_server.ts";
 import { connectSsh } from "../tutorials/fixtures/connect_reader.ts";
 import { Reader } from "../tutorials/fixtures/reader.ts";
@@ -20,6 +20,7 @@ import { OwnAuthority } from "./fixtures/own_authority.ts";
 import { Pebble } from "./fixtures/pebble.ts";
 import { lacksPublicStage } from "./fixtures/public_stage.ts";
 
+const PAGE = "cluster/replacing-a-machine";
 const ORDERED = "shop.example.com";
 const OWN = "blog.example.com";
 const PATIENCE_MS = 3 * MINUTE;
@@ -135,7 +136,7 @@ class Home implements AsyncDisposable {
 
 /** The commands of a section of the manual, for servers that have no user but root. */
 function commandsOf(heading: string): string[] {
-  return recipe("cluster/replacing-a-machine", heading).map((line) => line.replace("pi@", "root@"));
+  return recipe(PAGE, heading).map((line) => line.replace("pi@", "root@"));
 }
 
 /** Deploys the application `notes`: two databases that stay up on the VPS, and a page that runs only there. */
@@ -181,9 +182,9 @@ describe.skipIf(lacksPublicStage() || lacksSsh() || lacksTools("unshare"))("the 
     ]);
     await expectNotes(home);
     await laptop.type("cell data takeover vps --remote root@vps2", ["no service needs a takeover"]);
-    await laptop.type("cell members promote vps2 --remote root@attic");
-    await laptop.type("cell members remove vps --remote root@attic", ["error: ..."]);
-    await laptop.type("cell members remove vps --remote root@vps2");
+    const [makeKey] = advice(PAGE, "Retiring the lost node", "Without a recovery key");
+    await laptop.type(makeKey!.replace("pi@", "root@"));
+    for (const line of commandsOf("Retiring the lost node")) await laptop.type(line);
     await laptop.type("cell health --all --remote root@vps2");
   }, STORY_MS_MAX);
 
