@@ -1,5 +1,13 @@
 /** `cell data takeover` for all that waits for a lost node, or in an application, after one question. */
-import { CellError, mapConcurrent, OutcomeError, succeeds, toCellError, unmetCondition, withBuiltInLabels } from "../../lib/base/mod.ts";
+import {
+  CellError,
+  mapConcurrent,
+  OutcomeError,
+  succeeds,
+  toCellError,
+  unmetCondition,
+  withBuiltInLabels,
+} from "../../lib/base/mod.ts";
 import { type FleetNode, isIdOf, type KeptService, type Member } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
