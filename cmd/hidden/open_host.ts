@@ -1,2 +1,2 @@
-/** `cell __host`: the port at which strangers call this machine's open services. The agent starts it. */
+/** `cell __host PORT`: this machine's port in the open network. The agent starts it. */
 export { runHost as main } from "../../lib/open/mod.ts";

@@ -26,7 +26,7 @@ export function command(): AnyCommand {
     .option("--samples", "offer nothing; check the answers of unvouched hosts")
     .option("--remove", "end lending, and remove the services")
     .option("-y, --yes", "accept limits that can only be watched")
-    .option("--json", "print [{ author, limits, host, watched, services, ... }]")
+    .option("--json", "print [{ author, limits, host, watched, services, reach, ... }]")
     .action(async (author, { memory, cpu, disk, samples, remove, yes, json }) => {
       const hasLimits = (memory ?? cpu ?? disk ?? samples) !== undefined;
       if (author === undefined && (hasLimits || remove)) {
@@ -48,10 +48,16 @@ export function command(): AnyCommand {
         if (remove) await agent.endLending(authority!);
         return (await agent.lendings()).filter((one) => one.authority === (authority ?? one.authority));
       });
-      if (json) return await printJson(lendings);
+      const { reachFor } = await import("../registry/port_reach.ts");
+      const reported = await Promise.all(lendings.map(async (one) => {
+        const isOffered = !one.isForSamples &&
+          one.services.some(({ release, state }) => release !== null && state !== "stopped");
+        return { ...one, reach: isOffered ? await reachFor(one.authority, hasLimits) : null };
+      }));
+      if (json) return await printJson(reported);
       if (remove) return say(`${author}: lending has ended`);
       if (lendings.length === 0) return say(`nothing is lent${author ? ` to ${author}` : ""}. To begin: ${EXAMPLE}`);
-      await printLendings(lendings);
+      await printLendings(reported);
     });
 }
 

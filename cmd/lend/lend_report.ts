@@ -1,5 +1,7 @@
 import { formatPercentage, formatSize } from "../../lib/base/mod.ts";
 import type { Lending } from "../../lib/service/agent_api/mod.ts";
+import type { Reach } from "../../lib/service/open_port/mod.ts";
+import { sayReach } from "../registry/port_reach.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { leftColumns, titledTable } from "../terminal/table.ts";
@@ -21,9 +23,12 @@ export function watchedText(watched: readonly string[]): string {
 }
 
 /** Prints each lending with its services, and the lines with which its author vouches for this host. */
-export async function printLendings(lendings: readonly Lending[]): Promise<void> {
+export async function printLendings(lendings: readonly (Lending & { readonly reach: Reach | null })[]): Promise<void> {
   await printLines(lendings.flatMap((lending, index) => [...index > 0 ? [""] : [], ...linesOf(lending)]));
   warn(lendings.flatMap(({ author, problem }) => problem === null ? [] : `${author}: ${problem}`));
+  for (const [, [first]] of Map.groupBy(lendings.flatMap(({ reach }) => reach ?? []), ({ text }) => text)) {
+    sayReach(first!);
+  }
 }
 
 function linesOf({ author, limits, isForSamples, host, watched, services }: Lending): string[] {

@@ -12,6 +12,7 @@ import {
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { trustCommandLine } from "./install_command_line.ts";
+import { reachFor, sayReach } from "./port_reach.ts";
 
 /** The terms of `publish --open` on this machine. */
 export function openTerms(anyHost: boolean): { anyHost: boolean; host: PublicKey } {
@@ -28,6 +29,7 @@ export async function announceOpen({ release, history, pushed }: Publication, ho
   if (isCallable && until !== undefined) say(`this machine may answer for it until ${until}`);
   if (!hasAgent()) say("no agent runs here, so this machine does not seed it yet: cell up");
   if (!await hasDht()) say("no DHT runs here, so nobody finds this machine yet: cell deploy dht --lan");
+  else if (hasAgent()) sayReach(await reachFor(authority, true));
   if (!isCallable) {
     return warn([
       `others can install ${service}, but not call or lend it. For that, write below [cell.access]: allow = ["${ANYONE}"]`,

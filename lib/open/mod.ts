@@ -10,6 +10,7 @@
  * **Parts**, each of which imports only earlier ones:
  *
  *     seed/     fetches and serves the open releases that this machine uses
+ *     relay/    carries connections to the machines that nobody can dial
  *     host/     this machine's key as a host, and the port at which strangers call its offers
  *     call/     tells a caller the signed types, the vouched hosts and the announced addresses
  *     lend/     runs an author's open services within the limits of this machine's owner

@@ -92,18 +92,23 @@ export { GitMirror, mirrorText, publicMirrorText, type PushedHistory } from "./m
 export { verifyRelease } from "./verify_release.ts";
 export * from "./install/mod.ts";
 export {
+  ADDRESS_DOWNLOADS_MAX,
   announceToDht,
+  authorPeers,
   callDht,
   DhtAnnouncements,
   dhtPeers,
+  dhtProviders,
+  DOWNLOADS_MAX,
   fetchOpenPackage,
   fetchWholeItem,
   hasAgent,
   hasDht,
   historySourceOf,
-  type ItemServer,
   peerHistorySources,
   type PeerSource,
+  relayedAddresses,
   serveItem,
   startItemServer,
+  startItemSocket,
 } from "./peers/mod.ts";

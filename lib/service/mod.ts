@@ -9,6 +9,7 @@
  *     errors/         errors of user code as text
  *     process/        the own service's name, uncaught errors, signal handlers
  *     network/        instances of other nodes
+ *     open_port/      the clients of a machine's port in the open network
  *     federation/     services of other clusters
  *     discovery/      from a name to its instances
  *     client/         clients of a service by its name

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { orElse } from "../../lib/base/mod.ts";
 import type { CheckReport } from "../../lib/project/mod.ts";
 import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
@@ -74,7 +75,7 @@ export const ask = async (): Promise<string> =>
     expect((await bob.cell(["call", "boxed", "quote"])).stderr).toContain('network = "none"');
   }
 
-  // The port comes back after a reboot, and closes with the last vouch.
+  // The port comes back after a reboot, and stops offering with the last vouch.
   const isHosting = (): boolean => alice.pids().some((pid) => commandOf(pid).includes("__host"));
   await alice.ok(["down"]);
   expect(isHosting()).toBe(false);
@@ -83,7 +84,8 @@ export const ask = async (): Promise<string> =>
   expect(await bob.call<number>("trader", "quote")).toBe(4);
   expect(isHosting()).toBe(true);
   await alice.ok([...VOUCH_LINE.exec(stderr)![1]!.split(" "), "--for", "0"]);
-  await until(() => !isHosting(), "the port to close");
+  const offered = (): string[] => JSON.parse(readFileSync(join(alice.home, "run/open-port.status"), "utf8")).names;
+  await until(() => offered().length === 0, "the offer to end");
   await until(async () => (await refusal("alice/exchange")).includes("expired or was taken back"), "the vouch to end");
 });
 

@@ -136,6 +136,7 @@ export class Agent implements AgentProcess {
       ...kept.findings(),
       ...(await Promise.all([events.eventFindings(), this.parts.runs.runFindings()])).flat(),
       ...cluster.findings(),
+      ...await this.parts.openHost.reachFindings(),
     ];
   }
 

@@ -121,7 +121,13 @@ export class AgentParts {
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
     this.notify = new NotifyAdapter(cluster, fleet, log);
-    this.lend = new LendAdapter({ local, node, handlers: () => this.handlers, log });
+    this.lend = new LendAdapter({
+      local,
+      node,
+      handlers: () => this.handlers,
+      invite: (key) => this.openHost.invite(key),
+      log,
+    });
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
     const { deployed } = local.supervisor;
     this.openHost = new HostAdapter({ deployed, command: options.hostCommand, log });

@@ -45,7 +45,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
     const { agent, service } = await hosted;
     restWhenIdle(() => mayAgentRest(agent.parts.kept.fleet.nodes()));
     using _alive = startPublisherKeepalive(options);
-    using _seeds = startSeeding(agent.parts.services, options.log);
+    using _seeds = startSeeding(agent.parts.services, agent.parts.openHost, options.log);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;
   } catch (error) {

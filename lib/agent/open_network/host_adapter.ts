@@ -1,15 +1,19 @@
-import { ANYONE, orElse, SECOND, toCellError } from "../../base/mod.ts";
-import { servedNames } from "../../host/home/mod.ts";
-import type { HostProcess, OwnOffers } from "../../open/mod.ts";
+import { rmSync } from "node:fs";
+import { ANYONE, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { openPortFile, servedNames } from "../../host/home/mod.ts";
+import type { HostProcess, OwnOffers, Seeding } from "../../open/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { OpenCallApi } from "../../service/agent_api/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
 import type { StoredRelease, StoredService } from "../../state/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 
 /** How often a machine with an open service looks for vouches that have begun or ended, and for a crashed port. */
 const REVIEW_MS = 2 * SECOND;
+/** How long an invitation lasts. A lending that has begun by then keeps the relay open. */
+const INVITED_MS = 1 * MINUTE;
 
 /** The dependencies of a `HostAdapter`. */
 export interface HostAdapterOptions {
@@ -19,11 +23,15 @@ export interface HostAdapterOptions {
   log(line: string): void;
 }
 
-/** Keeps the host's port in line with the offers. It loads `lib/open` only when a deployed service allows "*@*". */
+/** Keeps the open port in line with the offers and the seeder. It loads `lib/open` only when either needs the port. */
 export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
   #loaded: { readonly own: OwnOffers; readonly process: HostProcess } | undefined;
   /** The deployed services that allow "*@*", with the release that gives their types. */
   readonly #open = new Map<string, StoredRelease>();
+  #seeding: Seeding = { seeded: [], isHost: false };
+  #relayed: readonly string[] = [];
+  /** When the invitation of each author ends. */
+  readonly #invited = new Map<string, number>();
   #isOn = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #reviewing: Promise<void> = Promise.resolve();
@@ -33,6 +41,8 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
 
   begin(): void {
     this.#isOn = true;
+    // The last port may have ended with the machine.
+    rmSync(openPortFile(), { force: true });
     for (const { name } of this.options.deployed.all()) this.onChanged(name);
   }
 
@@ -51,6 +61,30 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
     const wasOpen = this.#open.delete(service);
     if (release !== undefined) this.#open.set(service, release);
     if (wasOpen || release !== undefined) this.#reviewIn(0);
+  }
+
+  /** Call it every few seconds. `relayed` are the authors for whom the port relays even without their releases. */
+  onSeeding(seeding: Seeding, relayed: readonly string[]): void {
+    this.#seeding = seeding;
+    this.#relayed = relayed;
+    this.#reviewIn(0);
+  }
+
+  /** Relays for a while for an author to whom the owner wants to lend. */
+  invite(authority: string): void {
+    this.#invited.set(authority, performance.now() + INVITED_MS);
+    this.#reviewIn(0);
+  }
+
+  /** Says what keeps strangers from this machine's port, or that none has come yet. */
+  async reachFindings(): Promise<KnownFinding[]> {
+    if (this.#loaded === undefined) return [];
+    const { readPortStatus } = await import("../../service/open_port/mod.ts");
+    const byText = new Map(Object.values(readPortStatus()?.reach ?? {}).map(({ state, text }) => [text, state]));
+    return [...byText].filter(([, state]) => state === "blocked" || state === "untested").map(([text, state]) => ({
+      code: state === "blocked" ? "open-unreachable" : "open-reach-untested",
+      text: `open network: ${text}`,
+    }));
   }
 
   async offerNews(service: string): Promise<string | null> {
@@ -78,19 +112,23 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
   async #review(): Promise<void> {
     const { command, log } = this.options;
     if (!this.#isOn || command === undefined) return;
-    if (this.#open.size > 0) this.#reviewIn(REVIEW_MS);
+    for (const [author, untilMs] of this.#invited) if (untilMs < performance.now()) this.#invited.delete(author);
+    if (this.#open.size > 0 || this.#invited.size > 0) this.#reviewIn(REVIEW_MS);
     const { HostProcess, lentOffers, openNameOf, OwnOffers } = await import("../../open/mod.ts");
     const { own, process } = this.#loaded ??= { own: new OwnOffers(log), process: new HostProcess(command, log) };
     const notInstalled = [...this.#open].filter(([, { marks }]) => marks.origin === undefined).map(([name]) => name);
     const offers = [...own.of(notInstalled), ...this.#open.size > 0 ? lentOffers() : []];
-    await process.offer(offers.flatMap((offer) => {
+    const packaged = offers.flatMap((offer) => {
       const release = this.#open.get(offer.localService);
       if (release === undefined) return [];
       const { localService } = offer;
       const isSwapping = this.options.deployed.get(localService)?.releases.some(({ role }) => role === "candidate") ??
         true;
       return { name: openNameOf(offer), localService, package: release.package, isSwapping };
-    }));
+    });
+    const { seeded, isHost } = this.#seeding;
+    const plan = { offers: packaged, seeded, relayed: [...this.#relayed, ...this.#invited.keys()] };
+    await process.follow(plan, isHost || this.#open.size > 0 || this.#invited.size > 0);
   }
 }
 

@@ -45,7 +45,7 @@ export class LendAdapter {
   async #load(): Promise<Lender> {
     const { local, log } = this.options;
     const { fetchOpenRelease, Lender } = await import("../../open/mod.ts");
-    const { RegistryFetcher } = await import("../../registry/mod.ts");
+    const { dhtProviders, RegistryFetcher } = await import("../../registry/mod.ts");
     const node = await this.services();
     const lender = this.#loaded.lender = new Lender({
       node,
@@ -59,6 +59,11 @@ export class LendAdapter {
         const warnings: string[] = [];
         await new RegistryFetcher((line) => warnings.push(line)).history(authority, []);
         return warnings;
+      },
+      invite: async (authority) => {
+        const hasSeeds = (await dhtProviders(authority)).length > 0;
+        if (hasSeeds) this.options.invite(authority);
+        return hasSeeds;
       },
       fetchPackage: (release) => fetchOpenRelease(release, (line) => log(`warn: lending: ${line}`)),
       now: Date.now,

@@ -19,6 +19,8 @@ const KILL_MS = 500 * MS;
 export interface LendAdapterOptions {
   readonly local: LocalServices;
   readonly node: Pick<AgentService, "removeAny">;
+  /** See `HostAdapter.invite`. */
+  invite(authority: string): void;
   /** Returns the objects that handle the agent's RPC methods. */
   handlers(): readonly object[];
   log(line: string): void;

@@ -39,6 +39,11 @@ export function socketFile(name: string): string {
   return join(runDirectory(), `${name}.sock`);
 }
 
+/** The file in which the process of the open network's port tells its state. It exists while that port is open. */
+export function openPortFile(): string {
+  return join(home(), "run", "open-port.status");
+}
+
 /** Returns `cache/` in the home, for data that can be recomputed. Created and checked like `runDirectory`. */
 export function cacheDirectory(): string {
   return innerDirectory("cache");

@@ -79,6 +79,7 @@ export {
   nodeFile,
   notifyFile,
   octal,
+  openPortFile,
   ownAuthorFile,
   packagesDirectory,
   portOwnerFile,

@@ -1,9 +1,10 @@
-import { CellError, formatAddress, plainHost, toCellError } from "../../base/mod.ts";
+import { CellError, formatAddress, plainHost, SECOND, toCellError } from "../../base/mod.ts";
 import { keyCertificatePem, type KeyPair, privateKeyPem } from "../identity/mod.ts";
-import { type AnonymousPeer, networkOf, StreamLink } from "../link/mod.ts";
+import { type AnonymousPeer, StreamLink } from "../link/mod.ts";
 import { ADMITTED, refusalFrame } from "./admission_frame.ts";
 import { HandshakeLimiter } from "./handshake_limiter.ts";
 import { ANONYMOUS_QUEUE_BYTES, HANDSHAKE_BYTES_MAX } from "./inbound_handshake.ts";
+import { type SplicedSocket, spliceToTcp } from "./relay_pipe_to_tcp.ts";
 import { keyServerOptions, PROTOCOL, type SecureOptions } from "./secure_options.ts";
 import { prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
@@ -12,6 +13,10 @@ import { DEFAULT_TLS_LIMITS } from "./unauthenticated_client_limits.ts";
 /** The maximum length of the line with which a client names a service. */
 const NAME_BYTES_MAX = 256;
 const NEWLINE = 10;
+/** The first byte of TLS, which is no letter and so begins no HTTP request (RFC 8446, section 5.1). */
+const HANDSHAKE_RECORD = 22;
+/** A client of HTTP that reads nothing for one to two times as long is disconnected. */
+const PLAIN_IDLE_MS = 30 * SECOND;
 
 /** The options of `listenOpen`. */
 export interface ListenOpenOptions {
@@ -21,10 +26,21 @@ export interface ListenOpenOptions {
   /** The key that clients pin. */
   readonly key: KeyPair;
   /**
-   * Returns the receiver of the link of a client at `network` (see `networkOf`) that asks for `name`. The client is told
+   * Returns the receiver of the link of a client at `from` that asks for `name`. The client is told
    * the message of an error that this throws.
    */
-  admit(name: string, network: string): (link: StreamLink<AnonymousPeer>) => void;
+  admit(name: string, from: Origin): (link: StreamLink<AnonymousPeer>) => void;
+  /**
+   * Returns the Unix socket for a client that does not begin with TLS, and a slot to dispose of when it has left. The
+   * client is disconnected if this throws. @default all such clients are
+   */
+  admitPlain?(from: Origin): { readonly path: string; readonly slot: Disposable };
+}
+
+/** The other end of a connection. */
+export interface Origin {
+  readonly host: string;
+  readonly port: number;
 }
 
 /** A port for clients without a certificate. */
@@ -57,17 +73,23 @@ export async function listenOpen(options: ListenOpenOptions): Promise<OpenListen
       refusal = limiter.enter(from);
     }
     if (refusal !== undefined) return raw.terminate();
-    const arrival: Arrival = new Arrival(options, from, raw, () => {
+    const arrival: Arrival = new Arrival(options, tls, { host: from, port: raw.remotePort }, raw, () => {
       if (arriving.delete(arrival)) limiter.leave(from);
     });
     arriving.add(arrival);
-    arrival.begin(tls);
+    prepare(raw);
+    raw.data = arrival;
   };
   try {
     const listener = Bun.listen<Arrival | undefined>({
       hostname: host,
       port,
-      socket: { open, data: (raw, chunk) => raw.data?.onRecord(chunk) },
+      socket: {
+        open,
+        data: (raw, chunk) => raw.data?.onRawData(chunk),
+        drain: (raw) => raw.data?.plain?.socket.onDrain(),
+        close: (raw, error) => raw.data?.onRawClosed(error),
+      },
     });
     return {
       port: listener.port,
@@ -84,41 +106,45 @@ export async function listenOpen(options: ListenOpenOptions): Promise<OpenListen
 /** One connection, from its first byte until it is a link or is closed. */
 class Arrival {
   link: StreamLink<AnonymousPeer> | undefined;
+  /** Set for a client that does not speak TLS. */
+  plain: { readonly socket: SplicedSocket; readonly slot: Disposable } | undefined;
+  #isSecure = false;
   #socket: Socket;
   #line: Buffer = Buffer.alloc(0);
   #recordBytesLeft = HANDSHAKE_BYTES_MAX;
   #isRefused = false;
-  readonly #address: string;
   readonly #timer = setTimeout(() => this.abort(), DEFAULT_TLS_LIMITS.handshakeMs);
 
   /** `onSettled` may be called more than once. */
   constructor(
     private readonly options: ListenOpenOptions,
-    private readonly host: string,
+    private readonly tls: SecureOptions,
+    private readonly from: Origin,
     raw: Socket,
     private readonly onSettled: () => void,
   ) {
     this.#socket = raw;
-    this.#address = formatAddress(host, raw.remotePort);
   }
 
-  begin(tls: SecureOptions): void {
-    const raw = this.#socket;
-    prepare(raw);
-    raw.data = this;
-    // The runtime has the option `isServer`; its type declarations do not.
-    const upgrade = { data: this, tls, socket: EVENTS, isServer: true } as Bun.TLSUpgradeOptions<Arrival | undefined>;
+  /** Chooses the protocol by the first byte. Counts encrypted bytes against the handshake's limit, before TLS reads them. */
+  onRawData(chunk: Uint8Array): void {
+    if (this.plain !== undefined) return this.plain.socket.onData(chunk);
+    if (this.link === undefined && (this.#recordBytesLeft -= chunk.length) < 0) return this.abort();
+    if (this.#isSecure) return;
     try {
-      this.#socket = raw.upgradeTLS(upgrade)[1];
+      if (chunk[0] === HANDSHAKE_RECORD) this.#upgrade(chunk);
+      else this.#splice(chunk);
     } catch {
-      // The client has disconnected meanwhile.
+      // The client has disconnected meanwhile, or is beyond its quota.
       this.abort();
     }
   }
 
-  /** Counts encrypted bytes against the handshake's limit, before TLS reads them. */
-  onRecord(chunk: Uint8Array): void {
-    if (this.link === undefined && (this.#recordBytesLeft -= chunk.length) < 0) this.abort();
+  onRawClosed(error?: Error): void {
+    if (this.#isSecure) return;
+    this.#settle();
+    this.plain?.socket.onClosed(error);
+    this.plain?.slot[Symbol.dispose]();
   }
 
   onData(chunk: Uint8Array): void {
@@ -149,10 +175,30 @@ class Arrival {
     this.#socket.terminate();
   }
 
-  #admit(name: string): void {
-    const receive = this.options.admit(name, networkOf(this.host));
+  /** `first` has been read from the socket already. */
+  #upgrade(first: Uint8Array): void {
+    this.#isSecure = true;
+    // The runtime has the options `isServer` and `initialData`; its type declarations do not.
+    const upgrade = { data: this, tls: this.tls, socket: EVENTS, isServer: true, initialData: first };
+    this.#socket = this.#socket.upgradeTLS(upgrade as Bun.TLSUpgradeOptions<Arrival | undefined>)[1];
+  }
+
+  #splice(first: Uint8Array): void {
+    if (this.options.admitPlain === undefined) return this.abort();
+    const { path, slot } = this.options.admitPlain(this.from);
     this.#settle();
-    const peer: AnonymousPeer = { kind: "anonymous", address: this.#address, calls: name };
+    this.plain = { socket: spliceToTcp(this.#socket, { port: 0, path, idleMs: PLAIN_IDLE_MS }), slot };
+    this.plain.socket.onData(first);
+  }
+
+  #admit(name: string): void {
+    const receive = this.options.admit(name, this.from);
+    this.#settle();
+    const peer: AnonymousPeer = {
+      kind: "anonymous",
+      address: formatAddress(this.from.host, this.from.port),
+      calls: name,
+    };
     const link = this.link = new StreamLink(this.#socket, peer, "tls", {
       gathers: true,
       queueHighBytes: ANONYMOUS_QUEUE_BYTES,

@@ -23,7 +23,8 @@
  *
  * **A host of the open network** has a port of its own (`listen_open.ts`), with no authority on either side. The client
  * pins the key of the server's certificate, and then names a service in one line. That line travels with the last
- * message of the handshake, and the admission answers it.
+ * message of the handshake, and the admission answers it. A client whose first byte is not TLS is passed on to a
+ * Unix socket, so that a seed's HTTP shares the port.
  *
  * **Unauthenticated peers.** A peer is unauthenticated until its certificate is verified; a peer without a certificate
  * stays so. `HandshakeLimiter` limits their number and their rate, per address (per /64 for IPv6) and overall, before
@@ -51,7 +52,7 @@
  *
  * **The runtime's behaviour** (Bun 1.4.5).
  * - `getPeerX509Certificate` returns only the leaf, and `getPeerCertificate(false)` the chain.
- * - `upgradeTLS` has an undeclared option `isServer`.
+ * - `upgradeTLS` has the undeclared options `isServer` and `initialData`.
  * - `handshake` reports "UNABLE_TO_GET_ISSUER_CERT" for a client without any certificate.
  * - A mismatched ALPN causes an alert but a missing one does not, so both sides check it.
  * - Node's TLSSocket over a stream reports a drain while that stream is full, so the pipe's backpressure is checked
@@ -76,4 +77,4 @@ export { pipeToTcp } from "./relay_pipe_to_tcp.ts";
 export type { CredentialsSource } from "./secure_options.ts";
 export { networkOf } from "../link/mod.ts";
 export { portsOf } from "./tcp_tuning.ts";
-export { listenOpen, type OpenListener } from "./listen_open.ts";
+export { listenOpen, type OpenListener, type Origin } from "./listen_open.ts";

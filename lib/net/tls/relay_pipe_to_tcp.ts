@@ -46,6 +46,18 @@ export async function* pipeToTcp(
   }
 }
 
+/** The events of an accepted socket that `spliceToTcp` has taken over. */
+export type SplicedSocket = Pick<RelayedConnection, "onData" | "onDrain" | "onClosed">;
+
+/** Joins an accepted socket with a new connection, until either ends. The socket's listener passes its events on. */
+export function spliceToTcp(socket: Bun.Socket<unknown>, options: PipeToTcpOptions): SplicedSocket {
+  const accepted = new RelayedConnection(options);
+  accepted.onOpen(socket);
+  accepted.watchIdle();
+  accepted.sendAll(pipeToTcp(accepted.chunks(), options));
+  return accepted;
+}
+
 const EVENTS: Bun.SocketHandler<RelayedConnection> = {
   binaryType: "uint8array",
   open: (socket) => socket.data.onOpen(socket),
@@ -59,7 +71,7 @@ const EVENTS: Bun.SocketHandler<RelayedConnection> = {
 
 /** A TCP connection with backpressure in both directions. */
 class RelayedConnection {
-  private socket: Bun.Socket<RelayedConnection> | undefined;
+  private socket: Bun.Socket<unknown> | undefined;
   private inbox: Uint8Array[] = [];
   private inboxBytes = 0;
   private closed = false;
@@ -94,7 +106,9 @@ class RelayedConnection {
 
   /** Sends everything that `source` has, then closes this side. */
   sendAll(source: AsyncIterator<Uint8Array>): void {
-    this.pump(source).then(() => this.socket?.end(), () => this.terminate());
+    this.pump(source).then(() => this.socket?.end(), () => this.terminate())
+      // A source that is itself a connection has to end with this one.
+      .then(() => source.return?.()).catch(() => {});
   }
 
   async *chunks(): AsyncGenerator<Uint8Array> {
@@ -118,7 +132,7 @@ class RelayedConnection {
     this.onClosed();
   }
 
-  onOpen(socket: Bun.Socket<RelayedConnection>): void {
+  onOpen(socket: Bun.Socket<unknown>): void {
     // Close a socket that finished connecting after the relay had already been terminated.
     if (this.closed) return socket.terminate();
     prepare(socket);
@@ -165,7 +179,7 @@ class RelayedConnection {
     }
   }
 
-  private watchIdle(): void {
+  watchIdle(): void {
     const { idleMs = RELAY_IDLE_MS } = this.options;
     const before = this.movedBytes;
     this.idleTimer = setTimeout(() => {

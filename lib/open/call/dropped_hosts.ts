@@ -14,7 +14,7 @@ export interface DroppedHost {
   /** `ed25519:KEY/SERVICE` */
   readonly name: string;
   readonly key: string;
-  /** As `networkOfAddress` returns it. */
+  /** As `networkOfHost` returns it. */
   readonly network: string;
   readonly atMs: number;
 }

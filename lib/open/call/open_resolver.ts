@@ -9,9 +9,11 @@ import {
   type PublicKey,
   type PublishedRelease,
   registrySettings,
+  relayedAddresses,
   stalenessOf,
 } from "../../registry/mod.ts";
 import type { OpenService, VouchedHost } from "../../service/agent_api/mod.ts";
+import { readPortStatus } from "../../service/open_port/mod.ts";
 import { announcedKeyOf, FollowedAuthor, offeredSchema, openNameOf, Refreshed } from "../host/mod.ts";
 import { fetchOpenRelease, noteUsed } from "../seed/mod.ts";
 import { type Sampler, samplingOf } from "./sampling.ts";
@@ -92,7 +94,8 @@ export class OpenResolver {
     followed.isNoted = true;
     const vouched = vouchedUntil(history, service, Date.now());
     const problem = problemOf(history, service, vouched.length, addresses);
-    const chosen = someOf(addresses.value ?? []);
+    const own = readPortStatus();
+    const chosen = [...own?.names.includes(name) ? [own.address] : [], ...someOf(addresses.value ?? [])];
     const sampling = sampler && await samplingOf(history, service, sampler, chosen);
     return {
       name,
@@ -108,7 +111,13 @@ export class OpenResolver {
 function follow(author: FollowedAuthor, service: string): Followed {
   const key = announcedKeyOf(openNameOf({ authority: author.authority, service }));
   return {
-    addresses: new Refreshed(async () => await callDht("providers", { key }, "auto") ?? null),
+    addresses: new Refreshed(async () => {
+      const [direct, relayed] = await Promise.all([
+        callDht("providers", { key }, "auto"),
+        relayedAddresses(author.authority),
+      ]);
+      return direct === undefined ? null : [...direct, ...relayed];
+    }),
     types: new Refreshed(() => fetchTypes(author, openReleasesOf(author.history()!, service))),
   };
 }

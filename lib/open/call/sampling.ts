@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { type History, openReleasesOf, type PublicKey } from "../../registry/mod.ts";
 import type { SampleTerms } from "../../service/agent_api/mod.ts";
-import { networkOfAddress } from "../../service/mod.ts";
+import { networkOfHost } from "../../service/open_port/mod.ts";
 import { offeredSchema, openNameOf } from "../host/mod.ts";
 import { droppedHostsOf, storeDrop } from "./dropped_hosts.ts";
 
@@ -25,15 +25,15 @@ export async function samplingOf(
     service: localService,
     package: sha256,
     schema: JSON.stringify(await offeredSchema(sha256)),
-    addresses: announced.filter((address) => !dropped.some(({ network }) => network === networkOfAddress(address))),
+    addresses: announced.filter((address) => !dropped.some(({ network }) => network === networkOfHost(address))),
     dropped: dropped.map(({ key }) => key),
   };
 }
 
 /** Records that a host's answer has differed from a sample. Throws INVALID_ARGUMENT. */
 export function dropHost(authority: PublicKey, service: string, key: PublicKey, address: string): void {
-  if (!/^[\w.:%[\]]{1,64}:\d+$/.test(address)) {
-    throw new CellError("INVALID_ARGUMENT", "dropping a host: expected its address as HOST:PORT");
+  if (!/^[\w.:%[\]]{1,64}:\d+(\/\w{8})?$/.test(address)) {
+    throw new CellError("INVALID_ARGUMENT", "dropping a host: expected its address as HOST:PORT or HOST:PORT/GUEST");
   }
-  storeDrop({ name: openNameOf({ authority, service }), key, network: networkOfAddress(address), atMs: Date.now() });
+  storeDrop({ name: openNameOf({ authority, service }), key, network: networkOfHost(address), atMs: Date.now() });
 }

@@ -1,9 +1,7 @@
-import { networkInterfaces } from "node:os";
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Stats } from "../../dht/mod.ts";
 import { defaultGateway, PortMapper } from "../../dht/port_mapping/mod.ts";
 import { callDht } from "../../registry/mod.ts";
-import { announcedKeyOf } from "./offer.ts";
 
 /** How long the `dht` role repeats an announcement. It is limited so that those of a killed host end. */
 const TTL_MS = 60 * MINUTE;
@@ -16,38 +14,50 @@ interface Announcement {
   readonly wasAlone: boolean;
 }
 
-/** Keeps the host's port announced in the DHT under the names of its offers, and forwarded by the router. */
+/** Keeps the host's port announced in the DHT under some keys, and forwarded by the router. */
 export class HostAnnouncer {
+  /** The state of the `dht` role at the last update; null if none runs. */
+  dht: Stats | null | undefined;
   readonly #announced = new Map<string, Announcement>();
   #mapper: PortMapper | undefined;
 
   constructor(private readonly port: number, private readonly log: (line: string) => void) {}
 
-  /** Announces the names that are new or due, and withdraws the others. Returns why callers may not arrive, if known. */
-  async update(names: readonly string[]): Promise<string | undefined> {
+  /** Whether the router has promised to forward the port. */
+  get isMapped(): boolean {
+    return this.#mapper?.mapping !== undefined;
+  }
+
+  /** The number that strangers dial. */
+  get outsidePort(): number {
+    return this.#mapper?.mapping?.port ?? this.port;
+  }
+
+  /** Announces the keys that are new or due, and withdraws the others. */
+  async update(keys: readonly string[]): Promise<void> {
     const stats = await callDht("stats", undefined, "uds");
+    this.dht = stats ?? null;
     if (stats === undefined) {
       // A role that is deployed anew has forgotten them.
       this.#announced.clear();
-      return "no dht runs on this machine, so nobody finds its offers. Run: cell deploy dht --lan";
+      return;
     }
     // The role has a mapping only with `--public`, which is the owner's consent to ask the router.
     if (stats.mapping === undefined) await this.close();
     else this.#mapper ??= new PortMapper({ transport: "tcp", port: this.port, gateway: defaultGateway, log: this.log });
-    const port = this.#mapper?.mapping?.port ?? this.port;
-    for (const name of new Set(this.#announced.keys()).difference(new Set(names))) {
-      await callDht("withdraw", { key: announcedKeyOf(name) }, "uds");
-      this.#announced.delete(name);
+    const port = this.outsidePort;
+    for (const key of new Set(this.#announced.keys()).difference(new Set(keys))) {
+      await callDht("withdraw", { key }, "uds");
+      this.#announced.delete(key);
     }
-    for (const name of names) {
-      const last = this.#announced.get(name);
+    for (const key of keys) {
+      const last = this.#announced.get(key);
       // The role repeats an announcement for its first neighbour too, but later than that neighbour's first call.
       const hasCompany = last?.wasAlone === true && stats.nodes > 0;
       if (!hasCompany && last?.port === port && performance.now() - last.atMs < RENEW_MS) continue;
-      await callDht("announce", { key: announcedKeyOf(name), port, ttl_secs: TTL_MS / SECOND }, "uds");
-      this.#announced.set(name, { port, atMs: performance.now(), wasAlone: stats.nodes === 0 });
+      await callDht("announce", { key, port, ttl_secs: TTL_MS / SECOND }, "uds");
+      this.#announced.set(key, { port, atMs: performance.now(), wasAlone: stats.nodes === 0 });
     }
-    return this.#mapper === undefined ? natWarning(stats, this.port) : undefined;
   }
 
   /** Releases the router's mapping. The announcements stay, because the next agent's host renews them. */
@@ -55,13 +65,4 @@ export class HostAnnouncer {
     await this.#mapper?.close();
     this.#mapper = undefined;
   }
-}
-
-/** Warns if the DHT knows this machine only by addresses that are not its own. */
-export function natWarning({ sockets }: Pick<Stats, "sockets">, port: number): string | undefined {
-  const own = Object.values(networkInterfaces()).flatMap((all) => all ?? []).map(({ address }) => address);
-  const seen = sockets.flatMap(({ address }) => address?.replace(/^\[|\]?:\d+$/g, "") ?? []);
-  if (seen.length === 0 || seen.some((address) => own.includes(address))) return undefined;
-  const advice = `Callers reach it only if that forwards TCP port ${port}`;
-  return `the DHT sees this machine at ${seen[0]}, behind a router. ${advice}`;
 }

@@ -27,7 +27,7 @@ const METHODS: TestMethods = {
 async function hosting(home: TestHome, allow: string[] | undefined) {
   await serveHandlers(home, "local", METHODS, undefined, { allow });
   const key = createKeyPair();
-  const port = new HostPort();
+  const port = new HostPort(() => {}, () => {});
   const number = await port.listen(key, "127.0.0.1", 0);
   home.defer(() => port.close());
   port.offer([{

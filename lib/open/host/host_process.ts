@@ -1,5 +1,11 @@
+import { rmSync } from "node:fs";
 import { answerWithin, DRAIN_GRACE_MS, stopBudget, toCellError, withoutRepeats } from "../../base/mod.ts";
-import { home } from "../../host/home/mod.ts";
+import { home, openPortFile } from "../../host/home/mod.ts";
+import type { UsedService } from "../seed/mod.ts";
+
+/** The TCP port of a machine that answers calls or is about to, and of one that only seeds. A firewall can name them. */
+const HOST_PORT = 9046;
+const SEED_PORT = 9047;
 
 /** An offer as the host's process gets it. */
 export interface PackagedOffer {
@@ -12,29 +18,51 @@ export interface PackagedOffer {
   readonly isSwapping: boolean;
 }
 
+/** All that the port does. */
+export interface HostPlan {
+  readonly offers: readonly PackagedOffer[];
+  /** The services whose open releases are served. */
+  readonly seeded: readonly UsedService[];
+  /** The authors for whom the port relays although it has nothing of theirs yet. */
+  readonly relayed: readonly string[];
+}
+
+/** Whether a plan needs no port. */
+export function isEmptyPlan({ offers, seeded, relayed }: HostPlan): boolean {
+  return offers.length + seeded.length + relayed.length === 0;
+}
+
 type Child = Bun.Subprocess<"pipe", "ignore", "pipe">;
 
 /** How long the process may take to drain and exit before it is killed as hung. */
 const END_MS_MAX = stopBudget(DRAIN_GRACE_MS).bridgeMs;
 
-/** The agent's end of the process that runs `runHost`. The process exists only while there is an offer. */
+/** The agent's end of the process that runs `runHost`. The process exists only while its plan is not empty. */
 export class HostProcess {
   #child: Child | undefined;
-  #sent = "[]";
+  #sent = "";
+  #port = SEED_PORT;
   /** A process that cannot start says the same at each attempt. */
   readonly #logOnce = withoutRepeats((line) => this.log(line));
 
   constructor(private readonly command: readonly string[], private readonly log: (line: string) => void) {}
 
-  /** Passes the offers on. Starts the process if it does not run, also after a crash, and ends it with the last offer. */
-  async offer(offers: readonly PackagedOffer[]): Promise<void> {
-    const line = JSON.stringify(offers);
-    if (line === this.#sent) return;
+  /**
+   * Passes a plan on. Starts the process if it does not run, also after a crash, and ends it with an empty plan. A machine
+   * that has been a host keeps that port, since the DHT goes on naming it.
+   */
+  async follow(plan: HostPlan, isHost: boolean): Promise<void> {
+    if (isHost && this.#port !== HOST_PORT) {
+      this.#port = HOST_PORT;
+      await this.end();
+    }
+    const line = JSON.stringify(plan);
+    if (line === this.#sent || (this.#child === undefined && isEmptyPlan(plan))) return;
     const child = this.#child ??= this.#start();
     this.#sent = line;
     await child.stdin.write(`${line}\n`);
     await child.stdin.flush();
-    if (offers.length === 0) await this.end();
+    if (isEmptyPlan(plan)) await this.end();
   }
 
   /** Closes the port, and resolves when its calls have finished. */
@@ -48,11 +76,13 @@ export class HostProcess {
 
   #forget(): void {
     this.#child = undefined;
-    this.#sent = "[]";
+    this.#sent = "";
+    // A process that was killed has left its status behind.
+    rmSync(openPortFile(), { force: true });
   }
 
   #start(): Child {
-    const child = Bun.spawn([...this.command], {
+    const child = Bun.spawn([...this.command, String(this.#port)], {
       cwd: "/",
       env: { CELL_HOME: home() },
       stdio: ["pipe", "ignore", "pipe"],

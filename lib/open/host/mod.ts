@@ -1,7 +1,7 @@
 /**
- * This machine as a host of the open network: one key, one TLS port, and the offers that strangers call there.
+ * This machine as a host of the open network: one key and one TCP port, for its offers, its seed and its relay.
  *
- * **The port belongs to a child of the agent** (`host_process.ts`, `run_host.ts`), which runs only while there is an offer.
+ * **The port belongs to a child of the agent** (`host_process.ts`, `run_host.ts`), which runs only while it has work.
  * The agent passes every access list and delivers events, so it must not make a stranger's call. The child carries the
  * process mark of "*@*" and claims that name, which no service can have. A service refuses that claim unless its own list
  * has "*@*".
@@ -12,6 +12,9 @@
  *
  * **Offers** are lent services, and this machine's own ones for which a trusted author vouches (`own_offers.ts`).
  * `host_announcer.ts` announces them in the DHT.
+ *
+ * **Only a peer that has got through proves reach** (`host_reach.ts`, `reach.ts`). The child writes the result into a file
+ * of `run/`, which the commands and `cell health` read.
  *
  * Turned down: a port for each instance, as between clusters, because a sleeping service has none, and a lent one has no
  * network; and copying frames as a bridge does, because the service would then have to distrust their metadata.

@@ -29,6 +29,8 @@ export interface LenderPorts {
   watchedLimits(): string[];
   /** Asks the author's mirrors and seeds for the history, and stores it. Returns warnings about the sources. */
   renewHistory(authority: PublicKey): Promise<string[]>;
+  /** Lets this machine relay for an author for a while. Returns false, and does not, if the DHT names no seed of theirs. */
+  invite(authority: PublicKey): Promise<boolean>;
   fetchPackage(release: PublishedRelease): Promise<void>;
   now(): number;
   log(line: string): void;

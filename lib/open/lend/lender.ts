@@ -1,4 +1,12 @@
-import { answerWithin, CellError, KeyedMutex, SECOND, toCellError, withoutRepeats } from "../../base/mod.ts";
+import {
+  answerWithin,
+  CellError,
+  KeyedMutex,
+  retryWithin,
+  SECOND,
+  toCellError,
+  withoutRepeats,
+} from "../../base/mod.ts";
 import { authorityOf, authorTitle, knownAuthors, type PublicKey, storedHistory } from "../../registry/mod.ts";
 import type { LendApi, Lending, LendLimits } from "../../service/agent_api/mod.ts";
 import { sightingsOf, standingReleases } from "./choose_release.ts";
@@ -12,6 +20,8 @@ export type { LenderPorts };
 const RECONCILE_MS = 5 * SECOND;
 /** How long `lend` waits for the packages. They are fetched on afterwards. */
 const FIRST_FETCH_MS_MAX = 20 * SECOND;
+/** How long `lend` waits for an author behind a router, who looks for relays every 15 s. */
+const INVITATION_MS = 30 * SECOND;
 
 /** Follows all authors to whom this machine lends, and answers `cell lend`. */
 export class Lender implements LendApi {
@@ -86,7 +96,7 @@ export class Lender implements LendApi {
 
   async #follow(authority: PublicKey, terms: LendingTerms): Promise<AuthorLending> {
     // Without the current history, the owner would choose releases that their author may have withdrawn.
-    await this.ports.renewHistory(authority).catch((thrown: unknown) => {
+    await this.#firstHistory(authority, terms).catch((thrown: unknown) => {
       const { code, message } = toCellError(thrown);
       const advice = "See cell dht stats, or name a mirror with cell registry trust --mirror";
       throw new CellError(code, message.replace("Name a mirror with --mirror.", advice), { cause: thrown });
@@ -96,6 +106,16 @@ export class Lender implements LendApi {
     const lending = { authority, ...terms, seen, offered: [] };
     storeLending(authority, lending);
     return this.#authors.getOrInsert(authority, new AuthorLending(lending, this.ports));
+  }
+
+  /** If all seeds are behind routers, this machine may be the first that can relay for them. */
+  async #firstHistory(authority: PublicKey, { isForSamples }: LendingTerms): Promise<void> {
+    const renew = (): Promise<string[]> => this.ports.renewHistory(authority);
+    const isMissing = (error: unknown): boolean => toCellError(error).code === "UNAVAILABLE";
+    await renew().catch(async (error: unknown) => {
+      if (isForSamples || !isMissing(error) || !await this.ports.invite(authority)) throw error;
+      await retryWithin(INVITATION_MS, renew, isMissing, { intervalMs: 2 * SECOND });
+    });
   }
 
   /** Removes the services that a crash during `endLending`, or a restored backup, has left without their lending. */

@@ -64,6 +64,11 @@ export function lentOffers(): Offer[] {
   return readLendings().filter(({ isForSamples }) => !isForSamples).flatMap(servicesOf);
 }
 
+/** The authors whose services this machine offers, or will once it has their packages. Throws like `readLendings`. */
+export function lentAuthors(): PublicKey[] {
+  return readLendings().filter(({ isForSamples }) => !isForSamples).map(({ authority }) => authority);
+}
+
 /** Returns the name of the lent service that runs the samples of an author's service. Throws like `readLendings`. */
 export function samplerNameOf(authority: PublicKey, service: string): string | undefined {
   return readLendings().filter((one) => one.isForSamples && one.authority === authority).flatMap(servicesOf)

@@ -15,5 +15,5 @@
  * rules and limits, since a stranger wrote them.
  */
 export { Lender } from "./lender.ts";
-export { lentOffers, samplerNameOf } from "./lendings_file.ts";
+export { lentAuthors, lentOffers, samplerNameOf } from "./lendings_file.ts";
 export { type DeployedLent, type LendingNode } from "./run_lent.ts";

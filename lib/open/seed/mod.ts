@@ -3,7 +3,7 @@
  *
  * A seed is the registry's item server and its announcements in the DHT, behind a filter (`seed_catalog.ts`). So released
  * versions install from it. `used_services.ts` lists what this machine has used, `follow_author.ts` fetches new lines and
- * packages, and `seeder.ts` drives them all.
+ * packages, and `seeder.ts` drives both in the agent. `seed_server.ts` runs in the process of the open port.
  *
  * **A seed serves only open releases**, although the node stores others for its cluster. It serves a history once that has had
  * an open release, even a withdrawn one: the withdrawal has to reach the lenders.
@@ -12,5 +12,6 @@
  * line which it lacks. Pushing was turned down, because the server would then take strangers' uploads.
  */
 export { askEverybody, fetchOpenRelease } from "./follow_author.ts";
-export { Seeder } from "./seeder.ts";
+export { SeedServer } from "./seed_server.ts";
+export { Seeder, type Seeding } from "./seeder.ts";
 export { noteUsed, type UsedService } from "./used_services.ts";

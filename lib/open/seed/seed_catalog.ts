@@ -28,6 +28,7 @@ export class SeedCatalog {
   readonly #facts = new Map<PublicKey, AuthorFacts>();
   readonly #sourceHashes = new Map<string, { readonly stamp: string; readonly hash: Promise<string> }>();
   #authors: PublicKey[] = [];
+  #services: UsedService[] = [];
   #releases: PublishedRelease[] = [];
 
   constructor(private readonly log: (line: string) => void) {}
@@ -35,6 +36,11 @@ export class SeedCatalog {
   /** The authors whose histories are served. */
   get authors(): readonly PublicKey[] {
     return this.#authors;
+  }
+
+  /** The services whose histories are served. As `wanted`, they give another catalog the same content. */
+  get services(): readonly UsedService[] {
+    return this.#services;
   }
 
   /** The releases that are served if their packages are here, the oldest of each author first. */
@@ -58,6 +64,8 @@ export class SeedCatalog {
     const open = all.flatMap(({ open }) => open)
       .filter(({ authority, service }) => authority === own || names.has(`${authority}/${service}`));
     this.#authors = [...new Set(open.map(({ authority }) => authority))];
+    this.#services = [...Map.groupBy(open, ({ authority, service }) => `${authority}/${service}`).values()]
+      .map(([one]) => ({ authority: one!.authority, service: one!.service }));
     this.#releases = open.filter((one) => !one.withdrawal);
     const packages = new Set(this.#releases.map((release) => release.package));
     for (const sha256 of this.#sourceHashes.keys()) if (!packages.has(sha256)) this.#sourceHashes.delete(sha256);

@@ -1,21 +1,10 @@
-import { MINUTE, Notifier, SECOND, setBounded, toCellError } from "../../base/mod.ts";
-import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../host/home/mod.ts";
-import { isOpenPackage } from "../../package/mod.ts";
-import {
-  DhtAnnouncements,
-  dhtPeers,
-  type ItemServer,
-  type PublicKey,
-  type PublishedRelease,
-  registrySettings,
-  startItemServer,
-} from "../../registry/mod.ts";
+import { ANYONE, MINUTE, Notifier, orElse, SECOND, setBounded, toCellError } from "../../base/mod.ts";
+import { isOpenPackage, packageManifest } from "../../package/mod.ts";
+import { authorPeers, ownAuthor, type PublicKey, type PublishedRelease, registrySettings } from "../../registry/mod.ts";
 import { askEverybody, askSeeds, fetchOpenRelease } from "./follow_author.ts";
 import { SeedCatalog } from "./seed_catalog.ts";
 import { USED_MAX, type UsedService, usedServices } from "./used_services.ts";
 
-/** The TCP port, if it is free. */
-const SEED_PORT = 9047;
 /** The pause between two passes over this machine's files, and between two authors that are asked about. */
 const PASS_MS = 2 * SECOND;
 /** The minimum time between two questions to the seeds of one author. A new line spreads by one hop in this time. */
@@ -29,18 +18,28 @@ const SPECIES_MAX = 4;
 /** The maximum number of remembered downloads, and of remembered warnings. */
 const REMEMBERED_MAX = 4 * SPECIES_MAX * USED_MAX;
 
+/** What a seeder asks of this machine's open port. */
+export interface Seeding {
+  /** The services that have had an open release, and are wanted or this machine's own. */
+  readonly seeded: readonly UsedService[];
+  /** Whether this machine's own author has published a service that anyone may call, so that it will be a host. */
+  readonly isHost: boolean;
+}
+
 /** The dependencies of `Seeder`. */
 export interface SeederOptions {
   /** Whether this machine seeds other authors' releases. It always seeds those of its own author. */
   isSeed(): boolean;
   /** The services that are installed from the registry, or lent. */
   installed(): readonly (UsedService & { readonly lent?: unknown })[];
+  /** Called every few seconds. */
+  serve(seeding: Seeding): void;
   /** Removes the packages beyond `[registry] keep`. */
   prune(): unknown;
   log(line: string): void;
 }
 
-/** Serves, announces and follows this machine's open releases until it is closed. It listens only while it has any. */
+/** Chooses and follows the open releases that this machine serves, until it is closed. */
 export class Seeder {
   readonly #closed = new AbortController();
   readonly #catalog: SeedCatalog;
@@ -48,21 +47,17 @@ export class Seeder {
   readonly #downloads = new Map<string, { readonly dueAtMs: number; readonly retryMs: number }>();
   readonly #warnings = new Map<string, string>();
   #wanted: readonly UsedService[] = [];
-  #serving: { readonly server: ItemServer; readonly announcements: DhtAnnouncements } | undefined;
 
   constructor(private readonly options: SeederOptions) {
     this.#catalog = new SeedCatalog((line) => this.#log(line));
     // Separate loops, so that a slow DHT, mirror or download does not keep a withdrawn release on offer.
     void this.#repeat("reading the histories", () => this.#choose());
-    void this.#repeat("serving", () => this.#serve());
     void this.#repeat("asking for new lines", () => this.#askNext());
     void this.#repeat("fetching", () => this.#fetchMissing());
   }
 
-  /** Stops serving. The announcements stay until they expire, since the agent usually returns at the same port. */
-  async close(): Promise<void> {
+  close(): void {
     this.#closed.abort();
-    await this.#serving?.server[Symbol.asyncDispose]();
   }
 
   async #repeat(attempt: string, pass: () => unknown): Promise<void> {
@@ -77,32 +72,12 @@ export class Seeder {
     const { isSeed, installed } = this.options;
     this.#wanted = isSeed() ? [...installed(), ...usedServices()] : [];
     this.#catalog.update(this.#wanted);
-  }
-
-  async #serve(): Promise<void> {
-    const serving = this.#serving;
-    if (this.#catalog.authors.length > 0) {
-      this.#serving ??= this.#listen();
-      return await this.#serving.announcements.update(() => this.#catalog, this.#closed.signal);
-    }
-    this.#serving = undefined;
-    await serving?.server[Symbol.asyncDispose]();
-    await serving?.announcements.withdraw();
-  }
-
-  #listen(): { server: ItemServer; announcements: DhtAnnouncements } {
-    const { host } = readNodeFile(nodeFile())?.network ?? NETWORK_DEFAULTS;
-    const log = (line: string): void => this.#log(line);
-    const options = { host, serve: (item: string) => this.#catalog.serve(item), log };
-    let server: ItemServer;
-    try {
-      server = startItemServer({ ...options, port: SEED_PORT });
-    } catch {
-      // Another home on this machine has the port. A fault of the address throws again.
-      server = startItemServer({ ...options, port: 0 });
-    }
-    log(`serving open releases at ${host}, TCP port ${server.port}`);
-    return { server, announcements: new DhtAnnouncements(server.port, log) };
+    const own = ownAuthor()?.authority;
+    const isHost = this.#catalog.releases.some((one) =>
+      // The package may have been removed.
+      one.authority === own && orElse(() => packageManifest(one.package).allow?.includes(ANYONE), false)
+    );
+    this.options.serve({ seeded: this.#catalog.services, isHost });
   }
 
   /** Asks about the one author who has waited longest, which bounds the lookups however many authors there are. */
@@ -118,7 +93,7 @@ export class Seeder {
     const isForEverybody = nowMs - everybodyAtMs >= EVERYBODY_EVERY_MS;
     this.#asked.set(authority, { seedsAtMs: nowMs, everybodyAtMs: isForEverybody ? nowMs : everybodyAtMs });
     if (isForEverybody) await askEverybody(authority);
-    else await askSeeds(authority, await dhtPeers(authority));
+    else await askSeeds(authority, await authorPeers(authority));
   }
 
   async #fetchMissing(): Promise<void> {

@@ -27,15 +27,25 @@ const largeSwarms = new Map<string, { readonly addresses: readonly string[]; rea
  * Returns the peers that have announced an author's key or a package's hash in the DHT. Empty if no `dht` role runs.
  */
 export async function dhtPeers(key: string): Promise<PeerSource[]> {
-  const known = largeSwarms.get(key);
-  const isFresh = known !== undefined && performance.now() - known.atMs < LARGE_SWARM_MS;
-  const addresses = isFresh ? known.addresses : await callDht("providers", { key }, "auto") ?? [];
-  if (!isFresh && addresses.length >= LARGE_SWARM) {
-    setBounded(largeSwarms, key, { addresses, atMs: performance.now() }, LARGE_SWARMS_MAX);
-  }
+  const addresses = await dhtProviders(key);
   // Shuffle, so that a flood of false announcements cannot hide the same peers every time.
   const shuffled = addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place);
   return shuffled.slice(0, DHT_PEERS_MAX).map(({ address }) => httpPeer(address));
+}
+
+/** Returns the addresses that are announced under `key`. `swarm` is the key whose providers all make this lookup. */
+export async function dhtProviders(key: string, swarm: string = key): Promise<readonly string[]> {
+  const fresh = (key: string): readonly string[] | undefined => {
+    const known = largeSwarms.get(key);
+    return known !== undefined && performance.now() - known.atMs < LARGE_SWARM_MS ? known.addresses : undefined;
+  };
+  const known = fresh(key);
+  if (known !== undefined) return known;
+  const addresses = await callDht("providers", { key }, "auto") ?? [];
+  if (addresses.length >= LARGE_SWARM || (addresses.length > 0 && fresh(swarm) !== undefined)) {
+    setBounded(largeSwarms, key, { addresses, atMs: performance.now() }, LARGE_SWARMS_MAX);
+  }
+  return addresses;
 }
 
 /** Returns the client for a peer that runs `cell registry serve` at HOST:PORT. */

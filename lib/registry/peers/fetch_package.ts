@@ -19,6 +19,7 @@ import { dhtPeers } from "./dht_peers.ts";
 import { type DownloadSource, raceDownloads, type SourceFailure } from "./download_race.ts";
 import { fetchItem, fetchItemInto, type PeerSource } from "./peer_source.ts";
 import { fetchSourceFromPeer, packagePeers } from "./find_peers.ts";
+import { relayedPeers } from "./relayed_peers.ts";
 
 /** The timeout for fetching a manifest or source files, so that a slow peer or mirror cannot stall an installation. */
 const EXTRA_MS_MAX = 1 * MINUTE;
@@ -58,7 +59,8 @@ export async function fetchOpenPackage(
 ): Promise<void> {
   const { package: sha256 } = release;
   const isHere = isOpenPackage(sha256) && await isStoredWhole(sha256);
-  await accept(release, isHere ? undefined : await download(release, [dhtPeers(sha256)], mirrors, warn), warn);
+  const seeds = (): Promise<PeerSource[]>[] => [dhtPeers(sha256), relayedPeers(release.authority)];
+  await accept(release, isHere ? undefined : await download(release, seeds(), mirrors, warn), warn);
   markOpen(sha256);
 }
 

@@ -5,6 +5,7 @@ import { HISTORY_BYTES_MAX, type PublicKey, type PublishedRelease, type SourceSe
 import { clusterPeers } from "./cluster_peers.ts";
 import { fetchItemInto, fetchWholeItem, type PeerSource } from "./peer_source.ts";
 import { dhtPeers } from "./dht_peers.ts";
+import { relayedPeers } from "./relayed_peers.ts";
 
 /** The timeout for a peer's answer. A source archive also gets the time that its size needs at the minimum speed. */
 const ANSWER_MS_MAX = 30 * SECOND;
@@ -16,9 +17,14 @@ const SOURCE_FILE_BYTES_MAX = SOURCE_BYTES_MAX * 9 / 8;
 /** The maximum size of a peer's list of authors, about 14,000 keys. */
 const AUTHORS_BYTES_MAX = 1024 * KIB;
 
+/** The seeds of an author: those that the DHT names, and those behind relays. */
+export async function authorPeers(authority: PublicKey): Promise<PeerSource[]> {
+  return (await Promise.all([dhtPeers(authority), relayedPeers(authority)])).flat();
+}
+
 /** The nodes of the cluster and the peers in the DHT, as sources of an author's history. */
 export async function peerHistorySources(authority: PublicKey): Promise<HistorySource[]> {
-  return (await Promise.all([clusterHistorySources(), sourcesOf("the DHT", dhtPeers(authority))])).flat();
+  return (await Promise.all([clusterHistorySources(), sourcesOf("the DHT", authorPeers(authority))])).flat();
 }
 
 /** Returns only the cluster's nodes as history sources, for queries about many authors. */
@@ -42,13 +48,13 @@ export async function clusterAuthors(warn: (line: string) => void): Promise<Publ
   return [...new Set(lines.filter((line) => publicKeyIn(line) !== undefined).map(authorityOf))].sort();
 }
 
-/** The machines that may hold a package, as they become known: the cluster's nodes, and those that the DHT names. */
+/** The machines that may hold a package, as they become known: the cluster's nodes, those that the DHT names, and guests of relays. */
 export function packagePeers(authority: PublicKey, sha256: string): Promise<PeerSource[]>[] {
   const ofPackage = dhtPeers(sha256);
   const ofAuthor = dhtPeers(authority);
   const named = new Set<string>();
   const unnamed = (peers: PeerSource[]) => peers.filter(({ name }) => !named.has(name) && named.add(name));
-  return [clusterPeers(), ofPackage.then(unnamed), ofAuthor.then(unnamed)];
+  return [clusterPeers(), ofPackage.then(unnamed), ofAuthor.then(unnamed), relayedPeers(authority)];
 }
 
 /**

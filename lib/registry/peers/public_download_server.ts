@@ -15,8 +15,6 @@ export interface ItemServerOptions {
   readonly host: string;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
-  /** Streams an item, or throws NOT_FOUND before its first byte. @default serveItem */
-  readonly serve?: typeof serveItem;
   log(line: string): void;
 }
 
@@ -29,8 +27,31 @@ export interface ItemServer extends AsyncDisposable {
  * Serves the items of `serveItem` over HTTP, read-only. The list of authors is not served, so that an unauthenticated
  * peer gets only items whose names it knows. Throws UNAVAILABLE if it cannot listen on the address.
  */
-export function startItemServer({ host, port, serve = serveItem, log }: ItemServerOptions): ItemServer {
+export function startItemServer({ host, port, log }: ItemServerOptions): ItemServer {
   const quota = new ConnectionQuota({ max: DOWNLOADS_MAX, nodeMax: ADDRESS_DOWNLOADS_MAX });
+  try {
+    const server = Bun.serve({ hostname: host, port, ...itemHandler(serveItem, quota, log) });
+    return { port: server.port!, [Symbol.asyncDispose]: () => server.stop(true) };
+  } catch (error) {
+    const why = errorCode(error) === "EADDRINUSE" ? "the port is taken, or the address is not this machine's" : error;
+    throw new CellError("UNAVAILABLE", `listening at ${host}, port ${port}: ${why}`, { cause: error });
+  }
+}
+
+/**
+ * Like `startItemServer`, at a Unix socket behind a port that limits each address. `serve` streams an item, or throws
+ * NOT_FOUND before its first byte.
+ */
+export function startItemSocket(path: string, serve: typeof serveItem, log: (line: string) => void): AsyncDisposable {
+  const quota = new ConnectionQuota({ max: DOWNLOADS_MAX, nodeMax: DOWNLOADS_MAX });
+  // The runtime has `idleTimeout` for Unix sockets too; its type declarations do not.
+  const server = Bun.serve({ unix: path, ...itemHandler(serve, quota, log) as Omit<ItemHandler, "idleTimeout"> });
+  return { [Symbol.asyncDispose]: () => server.stop(true) };
+}
+
+type ItemHandler = ReturnType<typeof itemHandler>;
+
+function itemHandler(serve: typeof serveItem, quota: ConnectionQuota, log: (line: string) => void) {
   const answer = async (request: Request, address: string): Promise<Response> => {
     if (request.method !== "GET") return new Response("read-only\n", { status: 405, headers: { allow: "GET" } });
     const path = URL.parse(request.url, "http://host")?.pathname ?? "";
@@ -47,23 +68,15 @@ export function startItemServer({ host, port, serve = serveItem, log }: ItemServ
       return new Response("this copy is damaged\n", { status: 500 });
     }
   };
-  try {
-    const server = Bun.serve({
-      hostname: host,
-      port,
-      idleTimeout: FIRST_HEADERS_SECONDS,
-      development: false,
-      maxRequestBodySize: 1,
-      fetch(request, self) {
-        self.timeout(request, IDLE_SECONDS);
-        return answer(request, self.requestIP(request)?.address ?? "");
-      },
-    });
-    return { port: server.port!, [Symbol.asyncDispose]: () => server.stop(true) };
-  } catch (error) {
-    const why = errorCode(error) === "EADDRINUSE" ? "the port is taken, or the address is not this machine's" : error;
-    throw new CellError("UNAVAILABLE", `listening at ${host}, port ${port}: ${why}`, { cause: error });
-  }
+  return {
+    idleTimeout: FIRST_HEADERS_SECONDS,
+    development: false,
+    maxRequestBodySize: 1,
+    fetch(request: Request, self: Bun.Server<undefined>): Promise<Response> {
+      self.timeout(request, IDLE_SECONDS);
+      return answer(request, self.requestIP(request)?.address ?? "");
+    },
+  };
 }
 
 /**

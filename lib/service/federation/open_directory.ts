@@ -55,9 +55,9 @@ export class OpenDirectory implements Directory {
     private readonly dial: DialHost = dialHost,
   ) {}
 
-  /** The hosts that have answered, the nearest first. */
+  /** The hosts that have answered, the nearest first, and those behind a relay last. */
   get hosts(): ReachedHost[] {
-    return [...this.#hosts.values()].sort((a, b) => a.rttMs - b.rttMs);
+    return [...this.#hosts.values()].sort((a, b) => relaysTo(a.address) - relaysTo(b.address) || a.rttMs - b.rttMs);
   }
 
   list(): Promise<readonly Endpoint[]> {
@@ -153,6 +153,11 @@ export class OpenDirectory implements Directory {
     try {
       const held = await this.#connect(address, (key) => this.#accepts(key));
       const { key } = held;
+      // A relay that has answered first gives way to the direct path.
+      if (relaysTo(this.#hosts.get(key)?.address ?? "") > relaysTo(address)) {
+        this.#hosts.delete(key);
+        if (this.#spare?.key === key) this.#takeSpare()!.link.close();
+      }
       if (this.#hosts.size === 0 && this.#spare === undefined && !this.#closing.signal.aborted) this.#spare = held;
       else held.link.close();
       this.#hosts.getOrInsert(key, { key, address, rttMs: (performance.now() - beganAtMs) / DIAL_ROUND_TRIPS });
@@ -183,7 +188,7 @@ export class OpenDirectory implements Directory {
       name: `${host.key.slice(0, "ed25519:".length + 8)} at ${host.address}`,
       species: undefined,
       release: undefined,
-      distance: host.rttMs <= 2 * hosts[0]!.rttMs + NEAR_SLACK_MS ? NEAR : FAR,
+      distance: isNear(host, hosts[0]!) ? NEAR : FAR,
       rttMs: host.rttMs,
       place: host.address,
       signedSchema: this.#known!.schema,
@@ -216,4 +221,14 @@ export class OpenDirectory implements Directory {
     const why = `none of its announced hosts (${addresses.length}) is both vouched for and reachable`;
     return notStartedError("NOT_FOUND", `${attempted}: ${why}:${lines}`);
   }
+}
+
+/** The number of relays on the way to an address, which is HOST:PORT or HOST:PORT/GUEST. */
+function relaysTo(address: string): number {
+  return address.split("/").length - 1;
+}
+
+/** A relay's bandwidth is a gift, so a host behind one is far while another host answers directly. */
+function isNear(host: ReachedHost, first: ReachedHost): boolean {
+  return relaysTo(host.address) === relaysTo(first.address) && host.rttMs <= 2 * first.rttMs + NEAR_SLACK_MS;
 }

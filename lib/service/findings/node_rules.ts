@@ -194,6 +194,19 @@ export const NODE_RULES = {
     advice:
       "Free the port. Or change the address in `[gateway]` of `node.toml`, and run `cell restart nucleus`. An option of `cell deploy gateway` overrides the file.",
   },
+  "open-unreachable": {
+    severity: "warning",
+    isPerNode: true,
+    meaning:
+      "The machine is an author or a host of the open network, and strangers reach it neither directly nor by a relay.",
+    advice: "Forward the port that the text names, or let a reachable machine relay, with `[registry] seed = true`.",
+  },
+  "open-reach-untested": {
+    severity: "note",
+    isPerNode: true,
+    meaning: "No other machine has got through to the port of the open network since it was opened.",
+    advice: "Call one of its services from another machine. If that fails, open the port in the firewall.",
+  },
   "proxy-without-tokens": {
     severity: "warning",
     blocksUpgrade: true,

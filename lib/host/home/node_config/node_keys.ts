@@ -1,5 +1,6 @@
 import {
   GIB,
+  KIB,
   LABELS_BYTES_MAX,
   LABELS_MAX,
   NODE_NAME,
@@ -230,8 +231,18 @@ export const NODE_KEYS = {
       doc: "The total size of unused registry packages that the node keeps for other nodes.",
     }),
     isSeed: key("registry.seed", BOOLEAN, {
+      doc: "If true, the agent fetches the open releases that this machine calls or runs, and serves them to anyone. " +
+        "It also relays for the hosts of all trusted authors. Needs no restart.",
+    }),
+    relayBytesPerSecond: key("registry.relay_rate", amountOrOff('a size such as "1MiB"', parseSizeBytes, 0), {
+      default: 256 * KIB,
       doc:
-        "If true, the agent fetches the open releases that this machine calls or runs, and serves them to anyone. Needs no restart.",
+        "The bytes per second that a host or seed of the open network relays, for all callers together. Needs no restart.",
+    }),
+    relayHostsMax: key("registry.relay_hosts", wholeNumber(0, 256), {
+      default: 32,
+      doc:
+        "The number of machines behind routers for which a host or seed of the open network relays. Needs no restart.",
     }),
   },
 };
