@@ -1,5 +1,5 @@
 /** The references of `cell.toml` and `node.toml`, from their tables of keys. */
-import { DAY, GIB, HOUR, MINUTE, orElse, SECOND } from "../../lib/base/mod.ts";
+import { DAY, GIB, HOUR, KIB, MINUTE, orElse, SECOND } from "../../lib/base/mod.ts";
 import { type ListenAddress, NODE_KEYS } from "../../lib/host/home/mod.ts";
 import { type Key, type KeyTable, rowsOf } from "../../lib/host/toml/mod.ts";
 import { APP_KEYS } from "../../lib/project/app/mod.ts";
@@ -78,7 +78,7 @@ function entryOf(row: Key): string {
 function writtenDefault({ path, type, default: value }: Key): string | undefined {
   if (value === undefined) return undefined;
   const { host, port } = value as ListenAddress;
-  const amounts = Object.entries({ GiB: GIB, d: DAY, h: HOUR, m: MINUTE, s: SECOND })
+  const amounts = Object.entries({ GiB: GIB, KiB: KIB, d: DAY, h: HOUR, m: MINUTE, s: SECOND })
     .filter(([, size]) => Number(value) > 0 && Number(value) % size === 0)
     .map(([unit, size]) => `${Number(value) / size}${unit}`);
   const found = [false, value, `${host}:${port}`, port, ...amounts]

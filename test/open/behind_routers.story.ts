@@ -101,6 +101,9 @@ describe.skipIf(isSkipped)("one reachable seed", () => {
     await until(isTold, "leo to find the relay", WAIT_MS);
     await alice.ok(["registry", "vouch", "exchange", host, "--for", "1y"]);
     await untilHosts(bob, 2);
+    const hasVouch = async (): Promise<boolean> =>
+      (await leo.json<[Lending]>(["lend", "--json"]))[0].services[0]!.isVouched;
+    await until(hasVouch, "the vouch to reach leo");
   });
 
   test("calls go on after the author's machine dies, also a newcomer's", async () => {
@@ -121,6 +124,7 @@ describe.skipIf(isSkipped)("one reachable seed", () => {
     await seed.kill();
     await seed.up();
     await untilAnswered(erin);
+    expect((await erin.ok(["discover", "alice/exchange"])).stdout).toContain(`${SEED}:9047/`);
     expect(await healthOf(leo)).not.toContain("router");
   });
 

@@ -13,7 +13,7 @@ import { isStopped } from "../supervisor/mod.ts";
 /** How often a machine with an open service looks for vouches that have begun or ended, and for a crashed port. */
 const REVIEW_MS = 2 * SECOND;
 /** How long an invitation lasts. A lending that has begun by then keeps the relay open. */
-const INVITED_MS = 1 * MINUTE;
+const INVITED_MS = 2 * MINUTE;
 
 /** The dependencies of a `HostAdapter`. */
 export interface HostAdapterOptions {
@@ -128,7 +128,7 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
     });
     const { seeded, isHost } = this.#seeding;
     const plan = { offers: packaged, seeded, relayed: [...this.#relayed, ...this.#invited.keys()] };
-    await process.follow(plan, isHost || this.#open.size > 0 || this.#invited.size > 0);
+    await process.follow(plan, isHost || packaged.length > 0 || this.#invited.size > 0);
   }
 }
 

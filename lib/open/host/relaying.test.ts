@@ -5,20 +5,21 @@ import { formatPublicKey, HOUR, KIB, MIB, SECOND } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { createKeyPair } from "../../net/identity/mod.ts";
 import { TestAuthor } from "../../registry/core/testing/test_author.ts";
-import { ADDRESS_DOWNLOADS_MAX, storeHistory } from "../../registry/mod.ts";
+import { storeHistory } from "../../registry/authors/mod.ts";
+import { ADDRESS_DOWNLOADS_MAX } from "../../registry/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import { OpenDirectory } from "../../service/federation/mod.ts";
 import { dialPort, guestsAt, networkOfHost, portClient, RELAY, SEED } from "../../service/open_port/mod.ts";
-import { schemaOf, serveHandlers, TestHome } from "../../service/testing/mod.ts";
+import { schemaOf, serveHandlers, TestHome, type TestMethods } from "../../service/testing/mod.ts";
 import { ADDRESS_GUESTS_MAX, RelayGuest, type Relaying } from "../relay/mod.ts";
 import { HostPort } from "./host_port.ts";
 
 const ALICE = TestAuthor.named("alice").release("exchange", { open: { anyHost: false } });
 const AUTHOR = ALICE.authority;
 const NAME = `${AUTHOR}/exchange`;
-const METHODS = {
+const METHODS: TestMethods = {
   echo: { fn: (text: unknown) => text, method: { params: [{ name: "text", type: { kind: "string" } }] } },
-} as const;
+};
 const BOUNDS: Relaying = { authors: [AUTHOR], guestsMax: 32, bytesPerSecond: 100 * MIB };
 const NEVER = new AbortController().signal;
 
@@ -33,12 +34,13 @@ async function openPort(home: TestHome) {
 /** A relay, and a host that has asked it for a seat. */
 async function stage(home: TestHome, bounds: Relaying = BOUNDS) {
   await serveHandlers(home, "local", METHODS, undefined, { allow: ["*@*"] });
+  const closed = await openPort(home);
+  await closed.port.close();
+  // The ports share a home here, and the last one has the seed's socket.
   const [relay, host] = [await openPort(home), await openPort(home)];
   relay.port.relay.allow(bounds);
   const schema = schemaOf("local", METHODS);
   host.port.offer([{ name: NAME, localService: "local", package: "a".repeat(64), isSwapping: false, schema }]);
-  const closed = await openPort(home);
-  await closed.port.close();
   const attributed: string[] = [];
   const seek = async (outsidePort: number = closed.port.local.port): Promise<RelayGuest> => {
     const own = {

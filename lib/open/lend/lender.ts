@@ -110,12 +110,13 @@ export class Lender implements LendApi {
 
   /** If all seeds are behind routers, this machine may be the first that can relay for them. */
   async #firstHistory(authority: PublicKey, { isForSamples }: LendingTerms): Promise<void> {
-    const renew = (): Promise<string[]> => this.ports.renewHistory(authority);
-    const isMissing = (error: unknown): boolean => toCellError(error).code === "UNAVAILABLE";
-    await renew().catch(async (error: unknown) => {
-      if (isForSamples || !isMissing(error) || !await this.ports.invite(authority)) throw error;
-      await retryWithin(INVITATION_MS, renew, isMissing, { intervalMs: 2 * SECOND });
-    });
+    const isInvited = !isForSamples && storedHistory(authority) === undefined && await this.ports.invite(authority);
+    await retryWithin(
+      isInvited ? INVITATION_MS : 0,
+      () => this.ports.renewHistory(authority),
+      (error) => toCellError(error).code === "UNAVAILABLE",
+      { intervalMs: 2 * SECOND },
+    );
   }
 
   /** Removes the services that a crash during `endLending`, or a restored backup, has left without their lending. */

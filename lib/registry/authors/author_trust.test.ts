@@ -112,11 +112,17 @@ test("a damaged stored history is an error that names its file", async () => {
 });
 
 test("[registry] is read in the usual spellings, and a wrong value names its line", () => {
-  expect(registrySettings()).toEqual({ maxAgeMs: Infinity, minAgeMs: 0, keepBytes: 2 ** 31 });
+  const relaying = { relayBytesPerSecond: 256 * 1024, relayHostsMax: 32 };
+  expect(registrySettings()).toEqual({ ...relaying, maxAgeMs: Infinity, minAgeMs: 0, keepBytes: 2 ** 31 });
   configure('max_age = "30 days"\nmin_age = "1H"\nkeep = "1.5gb"');
-  expect(registrySettings()).toEqual({ maxAgeMs: 2_592_000_000, minAgeMs: 3_600_000, keepBytes: 1.5 * 2 ** 30 });
+  expect(registrySettings()).toEqual({
+    ...relaying,
+    maxAgeMs: 2_592_000_000,
+    minAgeMs: 3_600_000,
+    keepBytes: 1.5 * 2 ** 30,
+  });
   configure('max_age = false\nmin_age = "0d"\nkeep = 0');
-  expect(registrySettings()).toEqual({ maxAgeMs: Infinity, minAgeMs: 0, keepBytes: 0 });
+  expect(registrySettings()).toEqual({ ...relaying, maxAgeMs: Infinity, minAgeMs: 0, keepBytes: 0 });
   configure("max_age = 30");
   expect(registrySettings).toThrow('node.toml:4: [registry] max_age: expected a duration such as "30d"');
   configure('maxage = "30d"');

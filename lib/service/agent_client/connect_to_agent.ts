@@ -35,6 +35,8 @@ const CHECKS_PACKAGES: readonly (keyof AgentMethods)[] = ["deploy", "deployCanar
 
 /** The timeouts of the methods that may take longer than the default. */
 const TIMEOUTS_MS: ReadonlyMap<string, number> = new Map([
+  // It waits for the history of an author behind a router, and then for the packages.
+  ["lend", 2 * MINUTE],
   // The agent waits for the instances to drain.
   ["remove", SERVICE_STOP_MS_MAX],
   // The agent gives each transfer 50 minutes, and may need two in a row.

@@ -2,16 +2,14 @@
 import { expect, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { deployDht, publishExchange, untilHosts, writeExchange } from "../../open/calling_fixture.ts";
-import { RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
+import { NEWEST_RELEASE, releasedBinary, whyNoReleasedBinary } from "../fixtures/released_binary.ts";
 
-const NEWEST = RELEASED_COMMITS.at(-1)!;
-
-test.skipIf(whyNoReleasedBinary(NEWEST) !== undefined).each(["bob", "alice"])(
+test.skipIf(whyNoReleasedBinary(NEWEST_RELEASE) !== undefined).each(["bob", "alice"])(
   "bob calls and installs alice's service, and %s runs the release",
   async (released) => {
     await using homes = TestCluster.ofHomes({ alice: {}, bob: {} });
     const [alice, bob] = homes.nodes as [ClusterNode, ClusterNode];
-    homes.node(released).command = [await releasedBinary(NEWEST)];
+    homes.node(released).command = [await releasedBinary(NEWEST_RELEASE)];
     await Promise.all([alice.up(), bob.up()]);
     await deployDht(bob, `127.0.0.1:${await deployDht(alice)}`);
     const folder = writeExchange(alice);
