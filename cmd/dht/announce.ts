@@ -43,6 +43,11 @@ export function announceCommand(program: Program): AnyCommand {
         }
         const announced = await dht.announce({ key, ...given({ port, ttl_secs: ttl && ttl / SECOND }) });
         if (json) return await printJson(announced);
+        if (announced.copies === 0) {
+          return say(
+            `no node has stored ${announced.info_hash} yet, because this one knows no other. It tries again when it does`,
+          );
+        }
         say(`announced ${announced.info_hash} at ${counted(announced.copies, "node")}`);
       });
     });

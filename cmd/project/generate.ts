@@ -21,6 +21,7 @@ import { say } from "../terminal/stderr.ts";
 import { printData, printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
+import { isOpenName, keyedName, parseOpenName } from "../../lib/service/mod.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 const NAMES = LANGUAGES.map(({ name }) => name);
@@ -65,7 +66,15 @@ export function command(): AnyCommand {
       if (!force) file?.assertGenerated();
       const named = { ...schema, name: options.name ?? plainName(schema.name, currentStage()) };
       const packageName = options.package ?? (language.hasPackages && file?.packageName);
-      const client = generated(named, language, packageName);
+      // A nickname means nothing on another machine, and the bare name would be a service of this cluster.
+      const isOpen = options.name === undefined && path === undefined && isOpenName(reference);
+      if (isOpen && language !== chosen) {
+        throw new UsageError(
+          `--embedded calls a gateway, which does not offer ${reference}: name a service with --name`,
+        );
+      }
+      const service = isOpen ? keyedName(parseOpenName(reference)!) : named.name;
+      const client = generated(named, language, packageName, service);
       if (!check && !force) file?.assertNoNewClash(client);
       const allWarnings = [...warnings, ...client.warnings, ...misnamed(client, language, output)];
       warn(allWarnings);
@@ -75,7 +84,7 @@ export function command(): AnyCommand {
       const { species, methods } = schema;
       if (options.json) {
         const result = file === undefined ? { file: null, code: client.text } : { file: output, code: null };
-        await printJson({ service: named.name, language: language.name, species, ...result, warnings: allWarnings });
+        await printJson({ service, language: language.name, species, ...result, warnings: allWarnings });
       } else if (file === undefined) await printData(new TextEncoder().encode(client.text));
       if (file !== undefined && !check) {
         say(`${output}: ${counted(Object.keys(methods).length, "method")}, species ${species}`);
@@ -118,9 +127,14 @@ function languageOfFile(path: string): Language | undefined {
   return LANGUAGES.find(({ extension }) => extension === extname(path).toLowerCase());
 }
 
-function generated(schema: Schema, language: Language, packageName: string | undefined): GeneratedClient {
+function generated(
+  schema: Schema,
+  language: Language,
+  packageName: string | undefined,
+  service: string,
+): GeneratedClient {
   try {
-    return generateClient(schema, language, packageName);
+    return generateClient(schema, language, packageName, service);
   } catch (error) {
     throw error instanceof CellError && error.code === "INVALID_ARGUMENT" ? new UsageError(error.message) : error;
   }

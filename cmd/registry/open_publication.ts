@@ -8,6 +8,7 @@ import {
   openReleasesOf,
   type Publication,
   type PublicKey,
+  whyDhtIsAlone,
 } from "../../lib/registry/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -29,7 +30,11 @@ export async function announceOpen({ release, history, pushed }: Publication, ho
   if (isCallable && until !== undefined) say(`this machine may answer for it until ${until}`);
   if (!hasAgent()) say("no agent runs here, so this machine does not seed it yet: cell up");
   if (!await hasDht()) say("no DHT runs here, so nobody finds this machine yet: cell deploy dht --lan");
-  else if (hasAgent()) sayReach(await reachFor(authority, true));
+  else {
+    const alone = await whyDhtIsAlone("uds");
+    if (alone !== undefined) warn([`nobody finds this machine yet: ${alone}`]);
+    else if (hasAgent()) sayReach(await reachFor(authority, true));
+  }
   if (!isCallable) {
     return warn([
       `others can install ${service}, but not call or lend it. For that, write below [cell.access]: allow = ["${ANYONE}"]`,

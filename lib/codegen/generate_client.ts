@@ -13,8 +13,13 @@ export interface GeneratedClient {
 }
 
 /** Generates the client of a schema. Throws INVALID_ARGUMENT for a package name that the language does not allow. */
-export function generateClient(schema: Schema, language: Language, packageName?: string): GeneratedClient {
-  const model = modelOf(schema);
+export function generateClient(
+  schema: Schema,
+  language: Language,
+  packageName?: string,
+  calledName: string = schema.name,
+): GeneratedClient {
+  const model = { ...modelOf(schema), calledName };
   const warnings = new Set<string>();
   const clashes = new Map<string, string>();
   const warn = (message: string, numbered?: string): void => {

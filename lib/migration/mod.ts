@@ -53,7 +53,8 @@
  *   an `events.db` with that file's number.
  * - The databases of keys: the version of their names is their suffix (`keyed/files`).
  * - The archive of logs: the version is in each file's name (`host/logs/archive_files.ts`).
- * - The node: history, metric totals, the DHT's files, the image store, link records, bundles, lendings, dropped hosts.
+ * - The node: history, metric totals, the DHT's files, the image store, link records, bundles, lendings, dropped hosts,
+ *   and the authors of hosted services.
  * - Projects and the registry: schemas, the macro lock, records, sources and vouches.
  */
 export { migrateHome } from "./migrate_home.ts";

@@ -25,6 +25,7 @@
  *     registry/offered/HASH             marks a package that this node serves
  *     registry/sources/HASH             that package's sources
  *     registry/used/1.KEY.SERVICE       marks a service to seed                      lib/open/seed/used_services.ts
+ *     registry/hosted/1.SERVICE         the author of a deployed open service        lib/open/host/service_author.ts
  *     registry/owners/NAME              the service whose files `data/NAME` holds
  *     registry/pushing.json             a line that is being pushed to a mirror      mirror/push_journal.ts
  *     registry/trusted.json             names, keys and mirrors of trusted authors
@@ -93,6 +94,7 @@ export { verifyRelease } from "./verify_release.ts";
 export * from "./install/mod.ts";
 export {
   ADDRESS_DOWNLOADS_MAX,
+  announcePort,
   announceToDht,
   authorPeers,
   callDht,
@@ -111,4 +113,5 @@ export {
   serveItem,
   startItemServer,
   startItemSocket,
+  whyDhtIsAlone,
 } from "./peers/mod.ts";

@@ -74,7 +74,7 @@ export class Lan implements Disposable {
   /** Limits what a host sends to a rate of tc(8), such as "1mbit". */
   throttle(index: number, rate: string): void {
     const queue = ["root", "tbf", "rate", rate, "burst", "16kb", "latency", "100ms"];
-    execFileSync("tc", ["-n", this.#namespaces[index + 1]!, "qdisc", "add", "dev", "eth0", ...queue]);
+    execFileSync("tc", ["-n", this.#namespaces[index + 1]!, "qdisc", "replace", "dev", "eth0", ...queue]);
   }
 
   /** Makes a router of a host, and returns the machine behind it. Every such machine has the same address. */

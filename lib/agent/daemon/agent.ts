@@ -137,6 +137,7 @@ export class Agent implements AgentProcess {
       ...(await Promise.all([events.eventFindings(), this.parts.runs.runFindings()])).flat(),
       ...cluster.findings(),
       ...await this.parts.openHost.reachFindings(),
+      ...await this.parts.openHost.offerFindings(),
     ];
   }
 

@@ -236,6 +236,7 @@ export class AgentParts {
     const { supervisor } = local;
     let bundles: Promise<object> | undefined;
     let upgrades: Promise<object> | undefined;
+    const openCalls = new CallAdapter(supervisor.deployed, log);
     return [
       node,
       new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
@@ -278,8 +279,8 @@ export class AgentParts {
       new AuthorityService(cluster),
       this.history,
       this.#createAccess(),
-      new ReachRpcHandler(this.bridges),
-      new CallAdapter(supervisor.deployed, log),
+      new ReachRpcHandler(this.bridges, openCalls),
+      openCalls,
       this.openHost,
     ];
   }

@@ -1,19 +1,25 @@
 import { rmSync } from "node:fs";
-import { ANYONE, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
-import { openPortFile, servedNames } from "../../host/home/mod.ts";
+import { answerWithin, ANYONE, MINUTE, MS, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { hostedAuthorFile, openPortFile, servedNames } from "../../host/home/mod.ts";
 import type { HostProcess, OwnOffers, Seeding } from "../../open/mod.ts";
 import { packageManifest } from "../../package/mod.ts";
+import type { PublicKey } from "../../registry/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { OpenCallApi } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
+import { localAgent } from "../../service/network/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
 import type { StoredRelease, StoredService } from "../../state/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
+import { whyNotFederated } from "./why_not_federated.ts";
 
 /** How often a machine with an open service looks for vouches that have begun or ended, and for a crashed port. */
 const REVIEW_MS = 2 * SECOND;
 /** How long an invitation lasts. A lending that has begun by then keeps the relay open. */
 const INVITED_MS = 1 * MINUTE;
+/** How long a health check, and a deploy, wait for the DHT. */
+const HEALTH_MS_MAX = 750 * MS;
+const DHT_MS_MAX = 4 * SECOND;
 
 /** The dependencies of a `HostAdapter`. */
 export interface HostAdapterOptions {
@@ -57,7 +63,10 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
   /** Call it when a deployed service has changed or is gone. */
   onChanged(service: string): void {
     if (!this.#isOn) return;
-    const release = openRelease(this.options.deployed.get(service));
+    const stored = this.options.deployed.get(service);
+    // The next service of this name may be another author's.
+    if (stored === undefined) rmSync(hostedAuthorFile(service), { force: true });
+    const release = openRelease(stored);
     const wasOpen = this.#open.delete(service);
     if (release !== undefined) this.#open.set(service, release);
     if (wasOpen || release !== undefined) this.#reviewIn(0);
@@ -87,14 +96,60 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
     }));
   }
 
+  /** The services that are meant for strangers or other clusters, and are offered to none. */
+  async offerFindings(): Promise<KnownFinding[]> {
+    const findings = await Promise.all(
+      this.options.deployed.all().map(async (stored): Promise<KnownFinding[]> => {
+        const { name: service } = stored;
+        const text = isPublic(stored)
+          ? await answerWithin(whyNotFederated(), HEALTH_MS_MAX)
+          : await this.#offerOf(service).then((offer) => offer?.advice);
+        return text === undefined ? [] : [{ code: "open-not-offered", service, text }];
+      }),
+    );
+    return findings.flat();
+  }
+
   async offerNews(service: string): Promise<string | null> {
+    const stored = this.options.deployed.get(service);
+    // The deploy's own answer has warned of a network that is off.
+    const isFederated = stored !== undefined && isPublic(stored) && localAgent().state() !== "offline";
+    const { authority, advice } = await this.#offerOf(service) ?? {};
+    if (authority === undefined && !isFederated) return advice ?? null;
+    const { whyDhtIsAlone } = await import("../../registry/mod.ts");
+    const hasDht = this.options.deployed.get("dht") !== undefined || servedNames().includes("dht");
+    if (authority !== undefined && !hasDht) {
+      return "no dht runs on this machine, so nobody finds it. Run: cell deploy dht --lan";
+    }
+    const unfederated = isFederated ? await whyNotFederated() : undefined;
+    if (unfederated !== undefined) return unfederated;
+    const alone = await answerWithin(
+      whyDhtIsAlone("auto"),
+      DHT_MS_MAX,
+      () => "no other node of the DHT has answered yet. See: cell health",
+    );
+    if (alone !== undefined) return `nobody finds it yet: ${alone}`;
+    const { readPortStatus } = await import("../../service/open_port/mod.ts");
+    const reach = authority && readPortStatus()?.reach[authority];
+    return reach?.state === "blocked" ? reach.text : advice ?? null;
+  }
+
+  /** The author under whom a service is offered, or else how it gets one. Undefined unless it is meant for strangers. */
+  async #offerOf(service: string): Promise<{ authority?: PublicKey; advice?: string } | undefined> {
     const release = openRelease(this.options.deployed.get(service));
-    if (release === undefined || release.marks.origin !== undefined) return null;
+    if (release === undefined || release.marks.origin !== undefined) return undefined;
     const { OwnOffers, unofferedAdvice } = await import("../../open/mod.ts");
     const own = this.#loaded?.own ?? new OwnOffers(this.options.log);
-    if (own.of([service]).length === 0) return unofferedAdvice(service);
-    if (this.options.deployed.get("dht") !== undefined || servedNames().includes("dht")) return null;
-    return "no dht runs on this machine, so nobody finds it. Run: cell deploy dht --lan";
+    const offer = own.of(new Map([...this.#ownPackages(), [service, release.package]])).find((one) =>
+      one.service === service
+    );
+    return offer ?? { advice: unofferedAdvice(service) };
+  }
+
+  /** The packages of the open services that are neither installed nor lent. */
+  #ownPackages(): Map<string, string> {
+    const own = [...this.#open].filter(([, { marks }]) => marks.origin === undefined);
+    return new Map(own.map(([name, release]) => [name, release.package]));
   }
 
   #reviewIn(delayMs: number): void {
@@ -116,8 +171,7 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
     if (this.#open.size > 0 || this.#invited.size > 0) this.#reviewIn(REVIEW_MS);
     const { HostProcess, lentOffers, openNameOf, OwnOffers } = await import("../../open/mod.ts");
     const { own, process } = this.#loaded ??= { own: new OwnOffers(log), process: new HostProcess(command, log) };
-    const notInstalled = [...this.#open].filter(([, { marks }]) => marks.origin === undefined).map(([name]) => name);
-    const offers = [...own.of(notInstalled), ...this.#open.size > 0 ? lentOffers() : []];
+    const offers = [...own.of(this.#ownPackages()), ...this.#open.size > 0 ? lentOffers() : []];
     const packaged = offers.flatMap((offer) => {
       const release = this.#open.get(offer.localService);
       if (release === undefined) return [];
@@ -139,4 +193,11 @@ function openRelease(service: StoredService | undefined): StoredRelease | undefi
   // The supervisor reports a damaged package.
   const allow = release && orElse(() => packageManifest(release.package).allow, undefined);
   return allow?.includes(ANYONE) ? release : undefined;
+}
+
+/** Whether a service of this node's owner has `public = true`, and may be called. */
+function isPublic(service: StoredService): boolean {
+  const release = service.releases.at(-1);
+  if (release === undefined || isStopped(service) || release.marks.origin !== undefined) return false;
+  return orElse(() => packageManifest(release.package).isPublic === true, false);
 }

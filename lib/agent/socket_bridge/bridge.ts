@@ -2,7 +2,7 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { type Directory, DOUBT_MS, type Endpoint } from "../../rpc/routing/mod.ts";
 import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
-import { isSandboxed } from "../../service/mod.ts";
+import { isOpenName, isSandboxed, signedSchema } from "../../service/mod.ts";
 import { canaryFor, CanaryProxy } from "./canary_proxy.ts";
 import { dialBest } from "./best_instance.ts";
 import { instancesForConnection } from "./instances_for_connection.ts";
@@ -19,7 +19,9 @@ export class Bridge {
   readonly #connections = new Map<BridgedConnection, Endpoint>();
   /** The release number of the service's canary. */
   #canary: number | undefined;
-  /** The proxy that splits calls between the canary and the previous release. Created when a client first needs it. */
+  /** For an open service: the species that the proxy offers. */
+  #signedSpecies: string | undefined;
+  /** The proxy for the calls during a canary, and for those of an open service. Created when a client first needs it. */
   #proxy: Promise<CanaryProxy> | undefined;
 
   constructor(private readonly target: BridgeTarget, private readonly directory: Directory) {
@@ -40,8 +42,9 @@ export class Bridge {
     if (this.#clients >= connectionsMax) return refuse(client, "limit", `the bridge has ${connectionsMax} clients`);
     this.#clients++;
     try {
-      this.checkForCanary();
-      await (this.#canary === undefined ? this.#carry(client) : this.#serveByProxy(client));
+      const isOpen = isOpenName(this.target.service);
+      await (isOpen ? this.#followSignedTypes() : this.checkForCanary());
+      await (isOpen || this.#canary !== undefined ? this.#serveByProxy(client) : this.#carry(client));
     } catch (thrown) {
       const { code, message } = toCellError(thrown);
       refuse(client, code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED" ? "permission" : "draining", message);
@@ -65,6 +68,13 @@ export class Bridge {
     this.#canary = canary;
     if (canary === undefined) return;
     for (const connection of this.#connections.keys()) connection.drain("a canary has begun");
+  }
+
+  /** Has the clients connect again if the author has published other types since they connected. */
+  async #followSignedTypes(): Promise<void> {
+    const { species } = await signedSchema(this.target.service);
+    if (species !== this.#signedSpecies) this.#closeProxy();
+    this.#signedSpecies = species;
   }
 
   async #serveByProxy(client: Link): Promise<void> {

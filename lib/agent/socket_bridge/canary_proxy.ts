@@ -3,7 +3,7 @@ import type { Link } from "../../net/mod.ts";
 import { createServer, type Handler, ownRefusal, type RpcServer } from "../../rpc/mod.ts";
 import { type KeptCanary, type KeptSpecies, type RemoteService, ServiceClient } from "../../rpc/routing/mod.ts";
 import type { Method, Schema } from "../../schema/mod.ts";
-import { chooseDirectory } from "../../service/mod.ts";
+import { chooseDirectory, isOpenName, openService, signedSchema } from "../../service/mod.ts";
 import type { BridgeTarget } from "./bridge_target.ts";
 
 /**
@@ -18,12 +18,17 @@ export function canaryFor(kept: KeptSpecies | undefined, species: string | undef
 /**
  * Serves a bridge's clients during one canary. A generated client makes all its calls on one connection, so copying frames
  * would send them all to one release. This proxy forwards each call with Cell's own client, which gives the canary its share.
+ * It also serves the clients of an open service, which so get the signed types, the choice of hosts and the samples.
  */
 export class CanaryProxy {
   readonly #server: RpcServer;
 
   /** Connects to the service, and offers the types of the release before the canary. Throws as a call does. */
   static async open({ caller, service }: BridgeTarget): Promise<CanaryProxy> {
+    if (isOpenName(service)) {
+      const schema = await signedSchema(service);
+      return new CanaryProxy(schema, openService(service, { schema }));
+    }
     const clientOf = (schema?: Schema): RemoteService =>
       new ServiceClient(service, chooseDirectory(service, "auto"), {
         ...schema && { schema },

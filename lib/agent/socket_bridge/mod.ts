@@ -9,6 +9,7 @@
  * **A bridge does not decode payloads.** One client connection is one connection to one instance, so call ids, credit,
  * negotiation and goaways pass unchanged. The client makes calls again, as it does for an instance of its own machine.
  * The exception is a service with a canary, whose calls the bridge splits between the releases (`canary_proxy.ts`).
+ * The calls of an open service, `AUTHOR/SERVICE`, take that proxy too.
  *
  * **A bridge calls as its clients would.** There is one for each calling service, target and species. It carries the mark
  * of the calling service (`lib/host/home/service_names/process_ancestry.ts`), is certified as that service, and refuses

@@ -5,23 +5,35 @@ import { assertServiceName, home, parseInstanceId, socketFile } from "../../host
 import type { Peer } from "../../net/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { assertStageReaches, chooseDirectory, isSandboxed, originOf, readKeptSpecies } from "../../service/mod.ts";
+import {
+  assertStageReaches,
+  chooseDirectory,
+  isOpenName,
+  isSandboxed,
+  originOf,
+  readKeptSpecies,
+} from "../../service/mod.ts";
 import type { BridgeProcesses } from "./bridge_processes.ts";
 import { instancesForConnection } from "./instances_for_connection.ts";
 import { canaryFor } from "./canary_proxy.ts";
 import { bestFirst } from "./best_instance.ts";
 
-/** Implements `reach`, which returns a local Unix socket through which a client can call any service of the cluster. */
+/** Implements `reach`, which returns a local Unix socket through which a client can call any service of the cluster or the open network. */
 export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
-  constructor(private readonly bridges: BridgeProcesses) {}
+  constructor(private readonly bridges: BridgeProcesses, private readonly open: Pick<AgentMethods, "resolveOpen">) {}
 
   async reach(service: string, species?: string): Promise<string> {
+    const peer = currentCall()?.peer;
+    if (isOpenName(service)) {
+      // The bridge runs outside the caller's sandbox, so the caller's own right to this name is checked here.
+      const { name } = await this.open.resolveOpen(service, false);
+      return await this.#bridgeFor(peer, name, undefined, []);
+    }
     assertServiceName(service);
     assertStageReaches(service);
     if (species !== undefined && !SPECIES_PATTERN.test(species)) {
       throw new CellError("INVALID_ARGUMENT", `reaching ${service}: expected a species of 16 hexadecimal digits`);
     }
-    const peer = currentCall()?.peer;
     const found = await find(service, species);
     const ranked = bestFirst(found, species);
     const here = ranked.find(({ distance }) => distance === 0);

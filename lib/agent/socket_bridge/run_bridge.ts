@@ -10,7 +10,7 @@ import {
 } from "../../base/mod.ts";
 import { assertServiceName, markDescendants, recordedConfinement, serviceOfProcess } from "../../host/home/mod.ts";
 import { listenUnix } from "../../net/mod.ts";
-import { chooseDirectory, originOf } from "../../service/mod.ts";
+import { chooseDirectory, isOpenName, originOf } from "../../service/mod.ts";
 import { Bridge } from "./bridge.ts";
 import { bridgeSocket } from "./bridge_target.ts";
 import { refuse } from "./refuse_client.ts";
@@ -28,7 +28,7 @@ const CANARY_POLL_MS = 1 * SECOND;
  * FAILED_PRECONDITION where it cannot speak for the caller.
  */
 export async function runBridge([caller = "", service = "", species]: readonly string[]): Promise<void> {
-  assertServiceName(service);
+  if (!isOpenName(service)) assertServiceName(service);
   speakFor(caller);
   const bridge = new Bridge({ caller, service, species }, chooseDirectory(service, "auto"));
   const clientLeft = new Notifier();

@@ -187,7 +187,7 @@ export function serviceTables(model: Model, { prefix }: CTypes, tables: CTables)
   return [
     "",
     block(`static const cell__service ${prefix}__service =`, [
-      `.name = ${quoted(model.name)}, .species = ${quoted(model.species)}, .method_count = ${rows.length},`,
+      `.name = ${quoted(model.calledName)}, .species = ${quoted(model.species)}, .method_count = ${rows.length},`,
       `.positions = ${quoted(model.positions)},`,
       `.types = ${bytesCode(model.negotiationTail)},`,
     ], "};"),

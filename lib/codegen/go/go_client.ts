@@ -23,7 +23,7 @@ export function clientType(model: Model, names: GoNames): Lines[] {
       comment(`New${client} returns a client, which connects at its first call.`),
       block(
         `func New${client}(options ...ClientOption) *${client}`,
-        `return &${client}{newChannel(${quoted(model.name)}, Species, schemaTypes, ${
+        `return &${client}{newChannel(${quoted(model.calledName)}, Species, schemaTypes, ${
           quoted(model.positions)
         }, options)}`,
       ),

@@ -21,7 +21,9 @@ public ${client}() {
 
 /** Makes a client that looks for its service elsewhere. */
 public ${client}(CellOptions options) {
-  this(new CellChannel(options, ${quoted(model.name)}, SPECIES, ${quoted(model.positions)}, WireMethods.TYPES), null);
+  this(new CellChannel(options, ${quoted(model.calledName)}, SPECIES, ${
+      quoted(model.positions)
+    }, WireMethods.TYPES), null);
 }
 
 private ${client}(CellChannel channel, Duration timeout) {

@@ -15,6 +15,7 @@ export function modelOf(schema: Schema, constraints: Constraints = "dropped"): M
   for (const carrier of carriersOf(methods)) Object.assign(carrier, { isCarrier: true });
   return {
     name: schema.name,
+    calledName: schema.name,
     species: schema.species,
     positions: positionsOf(schema),
     doc: docOf(schema),

@@ -7,6 +7,8 @@ import type { ResolvedType, Schema } from "../../schema/mod.ts";
 export interface Model {
   /** The service's name, such as `my-service`. */
   readonly name: string;
+  /** The name that clients call: `name`, or `ed25519:KEY/NAME` for a service of the open network. */
+  readonly calledName: string;
   readonly species: string;
   /**
    * The fingerprint of the names of parameters and the labels of tuples. A client negotiates with a server of its own

@@ -75,7 +75,7 @@ function generate(model: Model, { warn }: LanguageOptions): string {
     codecs(model),
     model.methods.map((method) => methodStatement(method, types.annotation(method.result))),
     listed("_SCHEMA = (", [
-      literal(model.name),
+      literal(model.calledName),
       literal(model.species),
       hexString(model.negotiationTail),
       literal(model.positions),

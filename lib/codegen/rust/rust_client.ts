@@ -105,7 +105,7 @@ function argumentCode({ shape, form, isOptional }: Parameter, name: string, type
 }
 
 /** Generates the tables that describe the service and its methods to the runtime. */
-export function serviceTables({ name, species, positions, methods, negotiationTail }: Model): string {
+export function serviceTables({ calledName, species, positions, methods, negotiationTail }: Model): string {
   const rows = methods.map((method) =>
     block("rt::Method", [
       `name: ${quoted(method.name)},`,
@@ -118,7 +118,7 @@ export function serviceTables({ name, species, positions, methods, negotiationTa
   );
   return lines(
     block("static SERVICE: rt::Service = rt::Service", [
-      `name: ${quoted(name)},`,
+      `name: ${quoted(calledName)},`,
       `species: ${quoted(species)},`,
       `positions: ${quoted(positions)},`,
       `types: ${byteString(negotiationTail)},`,

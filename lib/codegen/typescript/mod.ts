@@ -27,7 +27,7 @@ export const typescript: Language = {
   aliases: ["ts"],
   extension: ".ts",
   lineComment: "//",
-  generate({ schema }, { warn }) {
+  generate({ schema, calledName }, { warn }) {
     const printer = new TypePrinter(schema.types, "types", typeNames(schema, warn));
     return lines(
       formatAliases(schema),
@@ -35,7 +35,7 @@ export const typescript: Language = {
       clientClass(schema, printer, warn),
       "",
       "/** What the client was compiled against. */",
-      `const SCHEMA: string = ${jsonText(withoutDescriptions(schema))};`,
+      `const SCHEMA: string = ${jsonText({ ...withoutDescriptions(schema), name: calledName })};`,
       "",
       runtimeText(),
     );

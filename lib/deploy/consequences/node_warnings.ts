@@ -31,10 +31,29 @@ export async function warnOfPorts(context: Context, service: string): Promise<vo
   if (warning !== null) report(context, "port-lost", service, `${service}: ${warning}`);
 }
 
-/** Warns if a service that allows "*@*" is offered to nobody. */
-export async function warnOfNoOffer(context: Context, service: string, { allow }: ServiceConfig): Promise<void> {
-  if (!allow?.includes(ANYONE)) return;
-  const question = `whether ${service} is offered`;
-  const warning = await queryAdvice(context, service, question, context.agent.offerNews(service));
-  if (warning !== null) report(context, "not-offered", service, `${service}: ${warning}`);
+/**
+ * Warns if a service that is meant for strangers or other clusters is offered to nobody. It asks `nodes`, or without them
+ * the node that has taken the deploy.
+ */
+export async function warnOfNoOffer(
+  context: Context,
+  service: string,
+  { allow, isPublic }: ServiceConfig,
+  nodes?: readonly { nodeId: string }[],
+): Promise<void> {
+  if (!isPublic && !allow?.includes(ANYONE)) return;
+  if (nodes === undefined) {
+    const warning = await queryAdvice(
+      context,
+      service,
+      `whether ${service} is offered`,
+      context.agent.offerNews(service),
+    );
+    if (warning !== null) report(context, "not-offered", service, `${service}: ${warning}`);
+    return;
+  }
+  const members = (await context.agent.members()).filter(({ id }) => nodes.some(({ nodeId }) => nodeId === id));
+  for (const { member, value } of await askNodes(members, (other) => other.offerNews(service))) {
+    if (value) report(context, "not-offered", service, `${service} on ${member.name}: ${value}`);
+  }
 }

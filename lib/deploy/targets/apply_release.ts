@@ -99,7 +99,7 @@ async function rollOut(
   // The answer for a node's own service has had the warnings about its sandbox.
   await (target.kind === "node" ? warnOfPorts(context, service) : warnOfNodes(context, service, nodesIn(kept, "up")));
   if (!kept.isStopped) await reportOnRunning(context, release, answer, before, kept);
-  if (kept.isPinned) await warnOfNoOffer(context, service, release.built.config);
+  await warnOfNoOffer(context, service, release.built.config, target.kind === "node" ? undefined : kept.holders);
   await context.emit({ kind: "up", answer, kept });
   return kept.up;
 }

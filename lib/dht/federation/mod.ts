@@ -3,4 +3,4 @@
  * cluster's public services, and relays other clusters' connections to their instances. It is loaded when the first
  * service declares itself public.
  */
-export { PublicServices } from "./public_services.ts";
+export { assertAuthorityHasRole, PublicServices } from "./public_services.ts";

@@ -184,7 +184,7 @@ export class PublicServices {
 }
 
 /** Throws FAILED_PRECONDITION unless the DHT role runs on the founding node, which signs the records. */
-async function assertAuthorityHasRole({ service }: CertificateSubject): Promise<void> {
+export async function assertAuthorityHasRole({ service }: Pick<CertificateSubject, "service">): Promise<void> {
   const [members, roles] = await Promise.all([localAgent().members(), localAgent().discover(service)]);
   const authority = members.filter(({ isAuthority, isPromoted }) => isAuthority && !isPromoted);
   if (authority.some(({ id }) => roles.some(({ nodeId }) => nodeId === id))) return;

@@ -34,10 +34,17 @@ export function refusal(message: string): CellError {
   return notStartedError("FAILED_PRECONDITION", message);
 }
 
-/** A refusal that lists why each node cannot run a service. */
-export function unfitError(headline: string, unfit: readonly UnfitNode[]): CellError {
+/** A refusal that lists why each node cannot run a service. `far` is an absent node that would fit. */
+export function unfitError(headline: string, unfit: readonly UnfitNode[], far?: string): CellError {
+  const advice = far === undefined
+    ? ""
+    : `\nIf no link leads to ${far}, first run cell bundle export --for ${far} FILE. Then deploy again, and export again.`;
   const lines = unfit.map(({ node, reason }) => `\n  ${node} ${reason}`).join("");
-  return notStartedError("FAILED_PRECONDITION", `${headline}${lines === "" ? ". It is the only node" : `:${lines}`}`, {
-    data: { unfit },
-  });
+  return notStartedError(
+    "FAILED_PRECONDITION",
+    `${headline}${lines === "" ? ". It is the only node" : `:${lines}`}${advice}`,
+    {
+      data: { unfit },
+    },
+  );
 }

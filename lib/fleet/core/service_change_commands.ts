@@ -180,7 +180,9 @@ export class ServiceChanges {
     const wanted = { size: nextSize(undefined, sizing, this.newId()), authors: [self] };
     if (bundleNodesOf(wanted, context).length > 0) return;
     const unfit = unfitOf(wanted, context);
-    if (unfit.length === context.membership.size) throw unfitError(`placing ${service}: no node fits`, unfit);
+    if (unfit.length < context.membership.size) return;
+    const [far] = bundleNodesOf(wanted, { ...context, hasBundles: () => true });
+    throw unfitError(`placing ${service}: no node fits`, unfit, far);
   }
 
   /**

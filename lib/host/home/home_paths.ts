@@ -222,6 +222,11 @@ export function usedServicesDirectory(): string {
   return join(home(), "registry", "used");
 }
 
+/** The file with the key of the author under whom a deployed service is offered. Its name begins with the format. */
+export function hostedAuthorFile(service: string): string {
+  return join(home(), "registry", "hosted", `1.${service}`);
+}
+
 /** Identifies a folder on disk, independently of its path. */
 export interface FolderIdentity {
   readonly device: number;

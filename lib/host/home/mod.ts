@@ -71,6 +71,7 @@ export {
   existingRunDirectory,
   HERE_SUFFIX,
   home,
+  hostedAuthorFile,
   imagesDirectory,
   KEYS_FOLDER,
   keysDirectory,

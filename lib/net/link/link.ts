@@ -29,6 +29,8 @@ export interface RemotePeer {
   readonly instance: string;
   /** For confined code: its realm, APP or APP/STAGE. */
   readonly confinedTo?: string | undefined;
+  /** For a port of the open network: the name that this side has asked for. */
+  readonly askedFor?: string;
   /** The peer's network address, such as "192.0.2.7:41641". */
   readonly address: string;
 }
@@ -65,6 +67,8 @@ export interface TcpState {
   readonly isPeerFull: boolean;
   /** The link's local address, if bytes are waiting and this machine has lost that address. */
   readonly lostAddress: string | undefined;
+  /** The kernel's figures: the unacknowledged bytes, the packets ever received, and the present round trip. */
+  readonly backlog: { readonly bytes: number; readonly segmentsIn: number; readonly rttMs: number };
 }
 
 /** The callbacks of a link. One object serves a link for its whole life, so a frame allocates no closure. */

@@ -127,6 +127,11 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     return this.closed || (fd !== undefined && isHungUp(fd));
   }
 
+  /** The error with which the link has closed; undefined while it is open, and after a graceful end. */
+  get loss(): CellError | undefined {
+    return this.closed ? this.closeError : undefined;
+  }
+
   /** Bytes that have left this process. */
   get leftBytes(): number {
     return this.committedBytes - this.queuedBytes;

@@ -6,7 +6,7 @@ import { HandshakeLimiter } from "./handshake_limiter.ts";
 import { ANONYMOUS_QUEUE_BYTES, HANDSHAKE_BYTES_MAX } from "./inbound_handshake.ts";
 import { type SplicedSocket, spliceToTcp } from "./relay_pipe_to_tcp.ts";
 import { keyServerOptions, PROTOCOL, type SecureOptions } from "./secure_options.ts";
-import { prepare } from "./tcp_tuning.ts";
+import { prepare, readTcpState } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 import { DEFAULT_TLS_LIMITS } from "./unauthenticated_client_limits.ts";
 
@@ -25,6 +25,8 @@ export interface ListenOpenOptions {
   readonly port: number;
   /** The key that clients pin. */
   readonly key: KeyPair;
+  /** The name whose links have `readTcpState`, so that their server closes them when the client is dead. */
+  readonly watched?: string;
   /**
    * Returns the receiver of the link of a client at `from` that asks for `name`. The client is told
    * the message of an error that this throws.
@@ -202,6 +204,7 @@ class Arrival {
     const link = this.link = new StreamLink(this.#socket, peer, "tls", {
       gathers: true,
       queueHighBytes: ANONYMOUS_QUEUE_BYTES,
+      readTcpState: name === this.options.watched ? readTcpState : undefined,
     });
     link.writer.append(ADMITTED);
     link.commit();

@@ -157,7 +157,7 @@ export class OutboundHandshake {
     assertKey(publicKey);
     const key = formatPublicKey(publicKey);
     const identity = { cluster: key, node: key, nodeName: "host", service: asksFor, instance: asksFor };
-    this.peer = { kind: "instance", ...identity, address: this.address };
+    this.peer = { kind: "instance", ...identity, askedFor: asksFor, address: this.address };
     const line = new TextEncoder().encode(`${asksFor}\n`);
     this.stream?.write(line, 0, line.length);
   }

@@ -46,6 +46,7 @@ export function readTcpState({ fd, localAddress }: ByteStream, link: StreamLink)
     receivedBytes: link.receivedBytes,
     deliveredBytes: link.leftBytes - backlog.bytes,
     isPeerFull: backlog.isPeerFull,
+    backlog,
     lostAddress: backlog.bytes > 0 && isLost(address) ? address : undefined,
   };
 }

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, SECOND, setBounded, shuffle } from "../../base/mod.ts";
+import { abridged, CellError, MINUTE, SECOND, setBounded, shuffle } from "../../base/mod.ts";
 import { isOpenPackage } from "../../package/mod.ts";
 import {
   authorTitle,
@@ -11,6 +11,7 @@ import {
   registrySettings,
   relayedAddresses,
   stalenessOf,
+  whyDhtIsAlone,
 } from "../../registry/mod.ts";
 import type { OpenService, VouchedHost } from "../../service/agent_api/mod.ts";
 import { readPortStatus } from "../../service/open_port/mod.ts";
@@ -33,6 +34,9 @@ const OLD_WAIT_MS = 1 * SECOND;
 /** How long a call waits for news if the known facts lead to no host, and if there are none. */
 const URGENT_WAIT_MS = 5 * SECOND;
 const FIRST_WAIT_MS = 20 * SECOND;
+
+/** The number of silent mirrors and seeds that an error names. */
+const NAMED_MAX = 4;
 
 const NO_DHT = "no dht runs on this machine. Run `cell deploy dht --lan`, or with --bootstrap HOST:PORT or --public";
 
@@ -75,11 +79,11 @@ export class OpenResolver {
     ]);
     const history = author.history();
     const title = `${authorTitle(authority)}/${service}`;
-    if (history === undefined) throw noHistory(title, addresses.value === null, author.news.error);
+    if (history === undefined) throw await noHistory(title, addresses.value === null, author);
     const staleness = stalenessOf(history, { nowMs: Date.now(), maxAgeMs: registrySettings().maxAgeMs });
     if (staleness !== undefined) throw new CellError("NOT_FOUND", `reading the history of ${title}: ${staleness}`);
     const releases = openReleasesOf(history, service);
-    if (releases.length === 0) throw noRelease(title);
+    if (releases.length === 0) throw noRelease(title, author);
 
     const isKnown = (): boolean => releases.some(({ release }) => release === types.value?.release);
     // A call does not wait long for a new release's package, since it can go on with the types of the one before.
@@ -163,17 +167,25 @@ function problemOf(
   return 'no host has announced it. It needs allow = ["*@*"], and a host with a dht in the same network. See: cell dht stats';
 }
 
-function noHistory(title: string, lacksDht: boolean, error: CellError | undefined): CellError {
-  const why = error?.message ?? "no mirror and no seed has its author's history. Check the key, and: cell dht stats";
-  return new CellError(
-    lacksDht ? "FAILED_PRECONDITION" : "NOT_FOUND",
-    `looking for ${title}: ${lacksDht ? NO_DHT : why}`,
-  );
+/** Doubts the key only if everybody who could know it has answered. */
+async function noHistory(title: string, lacksDht: boolean, author: FollowedAuthor): Promise<CellError> {
+  if (lacksDht) return new CellError("FAILED_PRECONDITION", `looking for ${title}: ${NO_DHT}`);
+  const obstacle = silenceOf(author) ?? author.news.error?.message ?? await whyDhtIsAlone("auto");
+  const why = obstacle === undefined
+    ? "no mirror and no seed has its author's history. Check the key, and: cell dht stats"
+    : `its author's history has not arrived: ${obstacle}`;
+  return new CellError("NOT_FOUND", `looking for ${title}: ${why}`);
 }
 
-function noRelease(title: string): CellError {
+function noRelease(title: string, author: FollowedAuthor): CellError {
   const advice = "Check the name, or ask its author to run: cell registry publish --open";
-  return new CellError("NOT_FOUND", `looking for ${title}: it has no open release. ${advice}`);
+  const silence = silenceOf(author);
+  const doubt = silence === undefined ? "" : `\nThe history on this machine may be old: ${silence}`;
+  return new CellError("NOT_FOUND", `looking for ${title}: it has no open release. ${advice}${doubt}`);
+}
+
+function silenceOf({ silent }: FollowedAuthor): string | undefined {
+  return silent.size === 0 ? undefined : abridged([...silent.values()], NAMED_MAX).join("; ");
 }
 
 /** The hosts for which the author vouches now, with the ends of their vouches. */

@@ -1,7 +1,7 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { MINUTE } from "../../base/mod.ts";
 import type { Stats } from "../../dht/mod.ts";
 import { defaultGateway, PortMapper } from "../../dht/port_mapping/mod.ts";
-import { callDht } from "../../registry/mod.ts";
+import { announcePort, callDht } from "../../registry/mod.ts";
 
 /** How long the `dht` role repeats an announcement. It is limited so that those of a killed host end. */
 const TTL_MS = 60 * MINUTE;
@@ -18,6 +18,8 @@ interface Announcement {
 export class HostAnnouncer {
   /** The state of the `dht` role at the last update; null if none runs. */
   dht: Stats | null | undefined;
+  /** Whether no node has taken the last announcement. */
+  isUnstored = false;
   readonly #announced = new Map<string, Announcement>();
   #mapper: PortMapper | undefined;
 
@@ -55,9 +57,13 @@ export class HostAnnouncer {
       // The role repeats an announcement for its first neighbour too, but later than that neighbour's first call.
       const hasCompany = last?.wasAlone === true && stats.nodes > 0;
       if (!hasCompany && last?.port === port && performance.now() - last.atMs < RENEW_MS) continue;
-      await callDht("announce", { key, port, ttl_secs: TTL_MS / SECOND }, "uds");
+      await announcePort(key, port, TTL_MS).catch((error: unknown) => {
+        this.isUnstored = true;
+        throw error;
+      });
       this.#announced.set(key, { port, atMs: performance.now(), wasAlone: stats.nodes === 0 });
     }
+    this.isUnstored = false;
   }
 
   /** Releases the router's mapping. The announcements stay, because the next agent's host renews them. */

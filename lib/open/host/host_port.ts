@@ -48,6 +48,8 @@ export class HostPort {
         host,
         port,
         key,
+        // The callers of a guest cannot see its machine, so the relay has to notice its death.
+        watched: RELAY,
         admit: (asked, from) => {
           const { network, isRelayed } = this.#arrive(from);
           const server = this.#serverOf(asked, isRelayed);

@@ -57,6 +57,7 @@ export class HostReach {
     const facts = {
       port: this.port.local.port,
       dhtNodes: dht?.nodes,
+      isUnstored: this.announcer.isUnstored,
       router: dht === null || isMapped ? undefined : routerOf(dht),
       visitor: this.#visitor(),
     };

@@ -10,7 +10,8 @@
  * for that offer with the package's typed methods, and passes each call on through an ordinary client
  * (`offer_server.ts`). So a service sleeps, wakes and divides as for any caller. Quotas count by address.
  *
- * **Offers** are lent services, and this machine's own ones for which a trusted author vouches (`own_offers.ts`).
+ * **Offers** are lent services, and this machine's own ones for which their author vouches (`own_offers.ts`,
+ * `service_author.ts`).
  * `host_announcer.ts` announces them in the DHT.
  *
  * **Only a peer that has got through proves reach** (`host_reach.ts`, `reach.ts`). The child writes the result into a file

@@ -3,6 +3,7 @@ import { knownAuthors, openReleasesOf, type PublicKey, vouchedHostsOf } from "..
 import { FollowedAuthor } from "./followed_author.ts";
 import { hostKeyText } from "./host_key.ts";
 import type { Offer } from "./offer.ts";
+import { authorOfService } from "./service_author.ts";
 
 /**
  * How often a machine with an open service fetches the histories of its authors, to learn of vouches. A vouch most likely
@@ -18,8 +19,9 @@ export class OwnOffers {
 
   constructor(private readonly log: (line: string) => void) {}
 
-  /** The offers of these deployed services: one for each trusted author who has that name open, and vouches for this host. */
-  of(services: readonly string[]): Offer[] {
+  /** The offers of deployed services, given with their packages: those whose author has them open, and vouches for this host. */
+  of(packages: ReadonlyMap<string, string>): Offer[] {
+    const services = [...packages.keys()];
     if (services.length === 0) return [];
     const key = hostKeyText();
     const authorities = knownAuthors().map(({ authority }) => authority);
@@ -29,16 +31,20 @@ export class OwnOffers {
       Math.max((performance.now() - this.#last.sinceMs) / 10, HISTORY_MS_MIN),
       HISTORY_MS_MAX,
     );
-    return authorities.flatMap((authority) => {
+    const histories = new Map(authorities.flatMap((authority) => {
       const author = this.#authors.getOrInsertComputed(authority, () => new FollowedAuthor(authority, this.log));
       void author.news.refresh(intervalMs, 0);
       // One damaged history must not end the other offers. The refresh reports it.
       const history = orElse(() => author.history(), undefined);
-      if (history === undefined) return [];
-      return services
-        .filter((service) => openReleasesOf(history, service).length > 0)
-        .filter((service) => vouchedHostsOf(history, service, Date.now()).includes(key))
-        .map((service) => ({ authority, service, localService: service }));
+      return history === undefined ? [] : [[authority, history] as const];
+    }));
+    return [...packages].flatMap(([service, sha256]) => {
+      const authority = authorOfService(service, sha256, histories);
+      if (authority === undefined) return [];
+      const history = histories.get(authority)!;
+      const isOffered = openReleasesOf(history, service).length > 0 &&
+        vouchedHostsOf(history, service, Date.now()).includes(key);
+      return isOffered ? [{ authority, service, localService: service }] : [];
     });
   }
 }
@@ -46,5 +52,6 @@ export class OwnOffers {
 /** Tells the deployer of a service that has no offer how it gets one. */
 export function unofferedAdvice(service: string): string {
   return `it allows "*@*", but is offered to nobody yet. If you are its author, run: cell registry publish PATH --open\n` +
-    `Otherwise trust its author, who runs: cell registry vouch ${service} ${hostKeyText()} --for 1y`;
+    "Otherwise deploy the source of a release that one trusted author has published, and no other. " +
+    `That author runs: cell registry vouch ${service} ${hostKeyText()} --for 1y`;
 }

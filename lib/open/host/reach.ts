@@ -11,6 +11,8 @@ export interface ReachFacts {
   readonly port: number;
   /** The number of other nodes that the DHT knows; undefined if no DHT runs. */
   readonly dhtNodes: number | undefined;
+  /** Whether no node of the DHT has taken the last announcement. */
+  readonly isUnstored?: boolean;
   /** The address of a router that has not promised to forward the port. */
   readonly router: string | undefined;
   /** A peer that has got through. */
@@ -21,11 +23,16 @@ export interface ReachFacts {
 }
 
 /** Says whether strangers get to this machine, and otherwise what is in the way. */
-export function reachOf({ port, dhtNodes, router, visitor, missedBy, relays }: ReachFacts): Reach {
+export function reachOf({ port, dhtNodes, isUnstored, router, visitor, missedBy, relays }: ReachFacts): Reach {
   const blocked = (why: string): Reach => ({ state: "blocked", text: why });
   const open = `router and firewall forward TCP port ${port}`;
   if (dhtNodes === undefined) {
     return blocked("no dht runs on this machine, so nobody finds it. Run: cell deploy dht --lan");
+  }
+  if (isUnstored) {
+    return blocked(
+      "no node of the DHT has stored the address of this machine, so nobody finds it. See: cell dht stats",
+    );
   }
   if (relays.length > 0) {
     const through = relays.map((relay) => relay.slice(0, relay.lastIndexOf(":"))).join(", ");

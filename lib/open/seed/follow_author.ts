@@ -3,6 +3,7 @@ import {
   fetchOpenPackage,
   fetchWholeItem,
   GitMirror,
+  type HistorySource,
   historySourceOf,
   knownAuthors,
   peerHistorySources,
@@ -17,9 +18,26 @@ import {
 const HEAD_MS_MAX = 3 * SECOND;
 const HEAD_BYTES = 64;
 
-/** Asks the author's mirrors, the cluster and all peers for a history, and stores the best. */
-export async function askEverybody(authority: PublicKey): Promise<void> {
-  await refreshHistory(authority, [...mirrorsOf(authority), ...await peerHistorySources(authority)]);
+/**
+ * Asks the author's mirrors, the cluster and all peers for a history, and stores the best. `silent` gets a sentence for
+ * each source that has not answered so far, by its name.
+ */
+export async function askEverybody(authority: PublicKey, silent: Map<string, string> = new Map()): Promise<void> {
+  const sources = [...mirrorsOf(authority), ...await peerHistorySources(authority)];
+  silent.clear();
+  const watched = sources.map((source): HistorySource => ({
+    name: source.name,
+    kind: source.kind,
+    async history(...args) {
+      silent.set(source.name, `${source.name} has not answered`);
+      const bytes = await source.history(...args);
+      silent.delete(source.name);
+      return bytes;
+    },
+  }));
+  for (const { source: { name }, state, text } of (await refreshHistory(authority, watched)).reports) {
+    if (state === "unreachable" || state === "damaged") silent.set(name, `${name} ${text}`);
+  }
 }
 
 /** Fetches a history from those of `seeds` whose last line this machine lacks, and stores the best. */

@@ -1,7 +1,7 @@
 import { counted, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { offeredPackages } from "../../package/mod.ts";
 import { storedAuthorities } from "../authors/mod.ts";
-import { callDht } from "./dht_peers.ts";
+import { announcePort, callDht } from "./dht_peers.ts";
 
 /** How often the server checks for new packages, and for a newly started `dht` role. */
 const POLL_MS = 2 * SECOND;
@@ -40,6 +40,8 @@ export async function announceToDht(port: number, signal: AbortSignal, log: (lin
 export class DhtAnnouncements {
   readonly #announcedAtMs = new Map<string, number>();
   #lastLine = "";
+  /** Whether the DHT had no other node to store the announcements. */
+  #wasAlone = false;
 
   constructor(private readonly port: number, private readonly log: (line: string) => void) {}
 
@@ -56,15 +58,23 @@ export class DhtAnnouncements {
     const { authors, packages } = offered();
     const keys = [...authors, ...packages].slice(0, ANNOUNCED_MAX);
     await this.#withdrawAllBut(keys);
+    const isAlone = (await callDht("stats", undefined, "uds"))?.nodes === 0;
+    if (this.#wasAlone && !isAlone) {
+      for (const key of this.#announcedAtMs.keys()) this.#announcedAtMs.set(key, -Infinity);
+    }
+    this.#wasAlone = isAlone;
     for (const key of keys) {
       if (signal.aborted) return;
       if (performance.now() - (this.#announcedAtMs.get(key) ?? -Infinity) < RENEW_MS) continue;
-      if (await callDht("announce", { key, port: this.port, ttl_secs: TTL_MS / SECOND }, "uds") === undefined) {
+      if (!await announcePort(key, this.port, TTL_MS)) {
         return this.#tell(
           "no DHT runs on this machine, so machines outside the cluster cannot find it yet: cell deploy dht",
         );
       }
       this.#announcedAtMs.set(key, performance.now());
+    }
+    if (isAlone) {
+      return this.#tell("the DHT knows no other node, so none has stored this machine's address yet: cell dht stats");
     }
     this.#tell(`announced in the DHT: ${counted(authors.length, "author")}, ${counted(packages.length, "package")}`);
   }

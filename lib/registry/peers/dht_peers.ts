@@ -1,4 +1,4 @@
-import { CellError, MINUTE, setBounded, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 import type * as Dht from "../../dht/role_api.ts";
 import DHT_SCHEMA from "../../dht/role_schema.json" with { type: "json" };
 import { isServiceNotFound } from "../../rpc/routing/mod.ts";
@@ -70,6 +70,29 @@ export function httpPeer(address: string): PeerSource {
 /** Whether the role `dht` runs on this machine. */
 export async function hasDht(): Promise<boolean> {
   return await callDht("stats", undefined, "uds") !== undefined;
+}
+
+/** Throws UNAVAILABLE if no other node answers. The role would answer a lookup of a real key from its own copy. */
+async function assertDhtAnswers(transport: "auto" | "uds"): Promise<void> {
+  await callDht("providers", { key: crypto.randomUUID() }, transport);
+}
+
+/** Says why the running role `dht` can neither store nor find anything at another node; undefined if it can. */
+export async function whyDhtIsAlone(transport: "auto" | "uds"): Promise<string | undefined> {
+  const advice = "Check its --bootstrap or --lan, and that UDP passes the firewalls. See: cell dht stats";
+  if ((await callDht("stats", undefined, transport))?.nodes === 0) return `the dht knows no other node. ${advice}`;
+  return await assertDhtAnswers(transport).then(() => undefined, () => `no other node of the DHT answers. ${advice}`);
+}
+
+/**
+ * Announces a port through this machine's role `dht`. Returns false if none runs. Throws UNAVAILABLE if the role knows
+ * other nodes, and none of them answers.
+ */
+export async function announcePort(key: string, port: number, ttlMs: number): Promise<boolean> {
+  const announced = await callDht("announce", { key, port, ttl_secs: ttlMs / SECOND }, "uds");
+  // One copy may be the role's own.
+  if (announced?.copies === 1 && (await callDht("stats", undefined, "uds"))?.nodes !== 0) await assertDhtAnswers("uds");
+  return announced !== undefined;
 }
 
 /** Calls the role `dht`; undefined if none runs. The transport "uds" keeps the call on this machine. */

@@ -12,7 +12,7 @@
  */
 export { announceToDht, DhtAnnouncements } from "./announce_to_dht.ts";
 export { hasAgent } from "./cluster_peers.ts";
-export { callDht, dhtPeers, dhtProviders, hasDht } from "./dht_peers.ts";
+export { announcePort, callDht, dhtPeers, dhtProviders, hasDht, whyDhtIsAlone } from "./dht_peers.ts";
 export { fetchWholeItem, type PeerSource } from "./peer_source.ts";
 export { fetchOpenPackage, fetchPackage } from "./fetch_package.ts";
 export {

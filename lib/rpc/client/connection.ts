@@ -349,7 +349,9 @@ export class ClientConnection implements CallConnection, LinkReceiver, KeepAlive
   private describeLoss(error: CellError | undefined): string | undefined {
     const { peer } = this.link;
     const reason = error && lossReason(error.message);
-    return peer.kind === "instance" ? `${reason ?? "it was closed"} (node ${peer.nodeName})` : reason;
+    if (peer.kind !== "instance") return reason;
+    const machine = peer.askedFor === undefined ? `node ${peer.nodeName}` : `host at ${peer.address}`;
+    return `${reason ?? "it was closed"} (${machine})`;
   }
 
   private failLost(call: PendingCall, lost: CellError): void {

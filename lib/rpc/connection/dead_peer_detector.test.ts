@@ -15,6 +15,8 @@ class Connection {
   deliveredBytes = 0;
   isPeerFull = false;
   lostAddress: string | undefined;
+  readonly backlog = { bytes: 0, segmentsIn: 0, rttMs: 0 };
+  readonly peer = { kind: "anonymous", address: "192.0.2.1:1" } as const;
   readonly watch = new DeadPeerDetector(this, this);
 
   constructor() {

@@ -1,6 +1,7 @@
 import { pathTimeoutMs, SECOND } from "../../base/mod.ts";
 import { type Link, lost } from "../../net/mod.ts";
 import type { KeepAliveOwner } from "./keep_alive.ts";
+import { PowerLossDetector } from "./power_loss_detector.ts";
 
 const CHECK_MS = 1 * SECOND;
 /**
@@ -11,7 +12,7 @@ const PING_CHECKS = 5;
 const SILENT_CHECKS_MAX = 15;
 
 /** The parts of a link that a `DeadPeerDetector` uses. */
-export type WatchedLink = Pick<Link, "committedBytes" | "destroy" | "pathRttMs" | "readTcpState">;
+export type WatchedLink = Pick<Link, "committedBytes" | "destroy" | "pathRttMs" | "peer" | "readTcpState">;
 
 /**
  * Detects a dead TCP connection as fast as QUIC would. TCP's own keep-alive is inactive while data is unacknowledged,
@@ -31,15 +32,28 @@ export class DeadPeerDetector {
   private deliveredBytes = 0;
   /** The link's byte offset at the end of the unanswered ping. */
   private pingEnd: number | undefined;
+  private readonly powerLoss: PowerLossDetector | undefined;
 
-  constructor(private readonly owner: KeepAliveOwner, private readonly link: WatchedLink) {}
+  constructor(private readonly owner: KeepAliveOwner, private readonly link: WatchedLink) {
+    const { peer } = link;
+    const askedFor = peer.kind === "instance" ? peer.askedFor : undefined;
+    const isOpen = askedFor !== undefined || (peer.kind === "anonymous" && peer.calls !== undefined);
+    // Only AUTHOR/SERVICE is pinged. The streams to a relay last for days, mostly without a call in them.
+    this.powerLoss = isOpen ? new PowerLossDetector(owner, link, askedFor?.includes("/") === true) : undefined;
+  }
 
   /** Starts the periodic checks of the peer when a call begins, unless they are already running. */
   onCall(): void {
     if (this.timer === undefined) this.start();
+    this.powerLoss?.onCall();
   }
 
   stop(): void {
+    this.powerLoss?.stop();
+    this.rest();
+  }
+
+  private rest(): void {
     clearInterval(this.timer);
     this.timer = undefined;
   }
@@ -51,7 +65,7 @@ export class DeadPeerDetector {
 
   private check(): void {
     const tcpState = this.link.readTcpState?.();
-    if (tcpState === undefined) return this.stop();
+    if (tcpState === undefined) return this.rest();
     const isHeard = tcpState.receivedBytes > this.receivedBytes;
     const isMoving = tcpState.deliveredBytes > this.deliveredBytes;
     this.receivedBytes = tcpState.receivedBytes;
@@ -68,7 +82,7 @@ export class DeadPeerDetector {
   private onHeard(): void {
     this.silentChecks = 0;
     this.pingEnd = undefined;
-    if (!this.owner.isBusy) this.stop();
+    if (!this.owner.isBusy) this.rest();
   }
 
   private onSilentCheck(): void {

@@ -47,6 +47,6 @@ export interface OpenCallApi {
   resolveOpen(name: string, isUrgent: boolean): Promise<OpenService>; // @process @idempotent
   /** Records that a host's answer has differed from that of the package `sha256`, unless samples now run another one. */
   dropHost(name: string, sha256: string, key: string, address: string): Promise<void>; // @process @idempotent
-  /** Says why a deployed service with `allow = ["*@*"]` is offered to nobody. Null if it is, and for any other service. */
+  /** Says why nobody finds a deployed service with `allow = ["*@*"]` or `public = true`. Null if no cause is known. */
   offerNews(service: string): Promise<string | null>; // @remote @idempotent
 }

@@ -232,7 +232,7 @@ export interface AgentApi {
   /**
    * Returns the path of a Unix socket that forwards to an instance of a service on any node, and starts one if needed.
    * Instances with the schema fingerprint `species` are preferred. The path is valid for one immediate connection.
-   * Throws NOT_FOUND with similar names.
+   * Throws NOT_FOUND with similar names. It also takes AUTHOR/SERVICE, and then throws like `resolveOpen`.
    */
   reach(service: string, species?: string): Promise<string>; // @process @idempotent
 

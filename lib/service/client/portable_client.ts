@@ -9,8 +9,8 @@ import {
   parseTransport,
   type ServiceClient,
 } from "../../rpc/routing/mod.ts";
-import { activateOn, BridgedDirectory, type MachineAccess, MachineDirectory } from "../discovery/mod.ts";
-import { ownNameOf } from "../federation/mod.ts";
+import { activateOn, BridgedDirectory, type MachineAccess, MachineDirectory, openBridge } from "../discovery/mod.ts";
+import { isOpenName, ownNameOf } from "../federation/mod.ts";
 import { clientClassOf } from "./stage_keys.ts";
 
 /** Returns a `MachineAccess` that works under Node, without locks, shared memory or libc. */
@@ -62,10 +62,14 @@ export function openPortably(name: string, options: ConnectServiceOptions = {}, 
   const called = fullName(name, scope);
   const ownName = ownNameOf(called);
   const access = portableAccess(() => homePath ?? ownHome());
-  const directory = transport === "uds"
+  const directory = isOpenName(called)
+    ? openBridge(access, called)
+    : ownName !== called
+    ? outOfReach(name)
+    : transport === "uds"
     ? new MachineDirectory(access, (service, species) => activateOn(access, service, species))
     : new BridgedDirectory(access, options.schema?.species);
-  return new (clientClassOf(called, scope.stage?.name))(ownName, ownName === called ? directory : outOfReach(name), {
+  return new (clientClassOf(called, scope.stage?.name))(ownName, directory, {
     ...options,
     transport: "uds",
     routing: checkedRouting(options.routing ?? {}),

@@ -92,11 +92,28 @@ export class BridgedDirectory implements Directory {
 
   /** Asks the agent for a socket that leads to the service. Throws `notHere` if the agent is absent. */
   async #reach(service: string, notHere: unknown, species = this.species): Promise<string> {
-    const path = await callAgent(this.access, "reach", service, species);
-    if (path === undefined) throw notHere;
-    // In a container the home may be mounted at another path than the agent knows.
-    return join(this.access.home(), "run", basename(path));
+    return await reach(this.access, service, notHere, species);
   }
+}
+
+/** The directory of the open service `name` for such a runtime. Its one endpoint is the agent's bridge to the hosts. */
+export function openBridge(access: MachineAccess, name: string): Directory {
+  const why = `connecting to ${name}: the node agent does not run here. Start it with cell up. In a test, mock it.`;
+  const socket = (): Promise<string> => reach(access, name, notStartedError("FAILED_PRECONDITION", why));
+  const dial = async () => await dialNodeSocket(await socket(), 0);
+  let endpoints: Endpoint[] = [];
+  const find = async (): Promise<Endpoint[]> => {
+    await socket();
+    return endpoints = [{ id: `bridge/${name}`, species: undefined, release: undefined, distance: 1, dial }];
+  };
+  return { list: () => Promise.resolve(endpoints), find };
+}
+
+async function reach(access: MachineAccess, service: string, notHere: unknown, species?: string): Promise<string> {
+  const path = await callAgent(access, "reach", service, species);
+  if (path === undefined) throw notHere;
+  // In a container the home may be mounted at another path than the agent knows.
+  return join(access.home(), "run", basename(path));
 }
 
 function noAgent(service: string): CellError {

@@ -16,7 +16,7 @@
  */
 export { canaryLink, KEPT_SPECIES_SUFFIX, readKeptSpecies } from "./kept_species_file.ts";
 export { activateOn } from "./start_on_demand.ts";
-export { BridgedDirectory } from "./bridged_directory.ts";
+export { BridgedDirectory, openBridge } from "./bridged_directory.ts";
 export { chooseDirectory } from "./choose_directory.ts";
 export { type Instance, listInstances } from "./list_instances.ts";
 export { type MachineAccess, MachineDirectory } from "./local_directory.ts";

@@ -1,4 +1,4 @@
-import { CellError, MS, Notifier, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, Notifier, notStartedError, SECOND, toCellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import type { Directory, Endpoint, SearchScope, TransportChoice } from "../../rpc/routing/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
@@ -9,6 +9,8 @@ import { type DialHost, dialHost, type HostLink } from "./dial_host.ts";
 const FRESH_MS = 15 * SECOND;
 /** The minimum interval between two searches of a client that reaches no host. */
 const RETRY_MS = 1 * SECOND;
+/** How long a call that has lost its last host waits for the other known addresses. Dead ones would take seconds. */
+const FAILOVER_MS = 500 * MS;
 /** A host is near if its round trip is at most twice that of the nearest, plus this. */
 const NEAR_SLACK_MS = 15 * MS;
 /** The round trips of a dial: TCP, TLS, and the admission. */
@@ -46,6 +48,7 @@ export class OpenDirectory implements Directory {
   readonly #closing = new AbortController();
   #search: Promise<void> | undefined;
   #searchedAtMs = -Infinity;
+  #lostAtMs = -Infinity;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** `title` is the name as the caller wrote it. `resolve` is the agent's `resolveOpen` for that name. */
@@ -61,11 +64,14 @@ export class OpenDirectory implements Directory {
   }
 
   list(): Promise<readonly Endpoint[]> {
+    this.#dropLost();
     return Promise.resolve(this.#endpoints());
   }
 
   /** "near" returns with the first host. "everywhere" waits until all addresses have answered or failed. */
   async find(_service?: string, reach: SearchScope = "near"): Promise<Endpoint[]> {
+    this.#dropLost();
+    if (performance.now() - this.#lostAtMs < RETRY_MS) return await this.#failOver();
     if (this.#hosts.size === 0 && this.#probing.size === 0) await this.#searchSoon(false);
     await this.#probes(reach);
     if (this.#hosts.size === 0) {
@@ -80,6 +86,29 @@ export class OpenDirectory implements Directory {
     this.#closing.abort();
     clearTimeout(this.#timer);
     this.#takeSpare()?.link.close();
+  }
+
+  /** Forgets the hosts whose connection has broken, so that no call waits for a dial of a dead machine. */
+  #dropLost(): void {
+    for (const held of this.#links) {
+      const { loss } = held.link;
+      const host = this.#hosts.get(held.key);
+      if (loss === undefined) continue;
+      this.#links.delete(held);
+      if (host === undefined) continue;
+      this.#hosts.delete(held.key);
+      this.#failures.set(host.address, new CellError(loss.code, `the host at ${host.address}: ${loss.message}`));
+      this.#lostAtMs = performance.now();
+      if (this.#hosts.size > 0) continue;
+      const untried = this.#known!.service.addresses.filter((one) => one !== host.address && !this.#probing.has(one));
+      for (const address of untried) void this.#probe(address);
+    }
+  }
+
+  async #failOver(): Promise<Endpoint[]> {
+    await answerWithin(this.#probes("near"), Math.max(0, this.#lostAtMs + FAILOVER_MS - performance.now()));
+    if (this.#hosts.size === 0) throw this.#noHost();
+    return this.#endpoints();
   }
 
   async #probes(reach: SearchScope): Promise<void> {
@@ -201,6 +230,9 @@ export class OpenDirectory implements Directory {
       const message = `connecting to ${this.title}: only the transport tls leads to its hosts, not ${transport}`;
       throw notStartedError("FAILED_PRECONDITION", message);
     }
+    this.#dropLost();
+    const failure = this.#hosts.has(key) ? undefined : this.#failures.get(address);
+    if (failure !== undefined) throw notStartedError("UNAVAILABLE", failure.message);
     const spare = this.#spare?.key === key ? this.#takeSpare()!.link : undefined;
     if (spare?.isPeerGone === false) return spare;
     try {
@@ -216,7 +248,8 @@ export class OpenDirectory implements Directory {
     const attempted = `connecting to ${this.title}`;
     const { problem, addresses } = this.#known?.service ?? { addresses: [] };
     if (problem !== undefined) return notStartedError("NOT_FOUND", `${attempted}: ${problem}`);
-    const reasons = [...this.#failures.values()];
+    // The newest first, since that may be the host which has just been lost.
+    const reasons = [...this.#failures.values()].reverse();
     const lines = reasons.slice(0, 4).map(({ message }) => `\n  ${message}`).join("");
     const why = `none of its announced hosts (${addresses.length}) is both vouched for and reachable`;
     return notStartedError("NOT_FOUND", `${attempted}: ${why}:${lines}`);

@@ -201,6 +201,11 @@ export const NODE_RULES = {
       "The machine is an author or a host of the open network, and strangers reach it neither directly nor by a relay.",
     advice: "Forward the port that the text names, or let a reachable machine relay, with `[registry] seed = true`.",
   },
+  "open-not-offered": {
+    severity: "warning",
+    meaning: 'A service has `public = true` or `allow = ["*@*"]`, but nobody outside the cluster can find it.',
+    advice: "Do what the text says, or remove that setting from its `cell.toml`.",
+  },
   "open-reach-untested": {
     severity: "note",
     isPerNode: true,

@@ -50,7 +50,7 @@ static bool cell__is_listed(const char *service, const char *list) {
 // The stage that this process has to add to a service's name; NULL in production, and for a shared or a full name.
 static const char *cell__stage_of(const char *service) {
     const char *stage = getenv("CELL_STAGE");
-    if (!stage) return nullptr;
+    if (!stage || strchr(service, '/')) return nullptr;
     for (const char *at = strstr(service, "--"); at; at = strstr(at + 1, "--"))
         if (strcmp(at + 2, stage) == 0) return nullptr;
     return cell__is_listed(service, getenv("CELL_STAGE_SHARED")) ? nullptr : stage;
@@ -170,7 +170,7 @@ static cell_error *cell__find_socket(const char *folder, const char *service, co
     // During a canary this link leads to the agent, whose bridge splits the calls.
     char canary[CELL__NAME_BYTES_MAX];
     snprintf(canary, sizeof canary, "%.200s.canary", service);
-    if (!error) error = cell__connect_socket(folder, canary, descriptor);
+    if (!error && !strchr(service, '/')) error = cell__connect_socket(folder, canary, descriptor);
     *is_agent = *descriptor >= 0;
     if (*is_agent) return nullptr;
     if (!error) error = cell__list_instances(folder, service, species, &listed, &is_held);

@@ -28,7 +28,7 @@ const (
 )
 
 var (
-	serviceNamePattern = regexp.MustCompile(`^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$`)
+	serviceNamePattern = regexp.MustCompile(`^([a-z0-9][a-z0-9.:_-]*/)?[a-z]([a-z0-9-]{0,61}[a-z0-9])?$`)
 	holderFilePattern  = regexp.MustCompile(`^(([a-z0-9-]+)(?:@[1-9][0-9]{0,3})?)\.(?:sock|lock)$`)
 
 	reachMethod = &method{
@@ -109,7 +109,7 @@ func (l *locator) enterApp() {
 func (l *locator) enterStage() {
 	stage, isStaged := os.LookupEnv("CELL_STAGE")
 	isShared := slices.Contains(strings.Split(os.Getenv("CELL_STAGE_SHARED"), ","), l.service)
-	if isStaged && !isShared {
+	if isStaged && !isShared && !strings.Contains(l.service, "/") {
 		l.service = strings.TrimSuffix(l.service, "--"+stage) + "--" + stage
 	}
 }

@@ -53,7 +53,10 @@ final class CellChannel {
   private static String inStage(String service) {
     String stage = System.getenv("CELL_STAGE");
     String shared = "," + System.getenv().getOrDefault("CELL_STAGE_SHARED", "") + ",";
-    if (stage == null || service.endsWith("--" + stage) || shared.contains("," + service + ",")) {
+    if (stage == null
+        || service.contains("/")
+        || service.endsWith("--" + stage)
+        || shared.contains("," + service + ",")) {
       return service;
     }
     return service + "--" + stage;

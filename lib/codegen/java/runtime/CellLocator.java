@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
  */
 final class CellLocator {
   private static final String AGENT = "nucleus";
-  private static final Pattern SERVICE_NAME = Pattern.compile("[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
+  private static final Pattern SERVICE_NAME =
+      Pattern.compile("([a-z0-9][a-z0-9.:_-]*/)?[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
   private static final Pattern HOLDER_FILE =
       Pattern.compile("(([a-z0-9-]+)(?:@[1-9][0-9]{0,3})?)\\.(?:sock|lock)");
   private static final int LOCK_FILE_BYTES_MAX = 4096;
@@ -91,7 +92,7 @@ final class CellLocator {
 
   private CellConnection find(CellRunDirectory run) throws IOException {
     // During a canary this link leads to the agent, whose bridge splits the calls.
-    SocketChannel agent = run.connect(service + ".canary");
+    SocketChannel agent = service.contains("/") ? null : run.connect(service + ".canary");
     if (agent != null) {
       return throughAgent(run, agent);
     }

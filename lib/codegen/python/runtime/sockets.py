@@ -14,7 +14,7 @@ from .errors import _unstarted
 
 #: The address of a socket holds 108 bytes on Linux and 104 on macOS.
 _SOCKET_PATH_BYTES_MAX = 103
-_SERVICE_NAME = re.compile(r"[a-z]([a-z0-9-]{0,61}[a-z0-9])?")
+_SERVICE_NAME = re.compile(r"([a-z0-9][a-z0-9.:_-]*/)?[a-z]([a-z0-9-]{0,61}[a-z0-9])?")
 
 
 def _run_folder(home: str | os.PathLike[str] | None) -> str:
@@ -31,7 +31,8 @@ def _in_stage(service: str) -> str:
     """The service that a process of a stage means by this name."""
     stage = os.environ.get("CELL_STAGE")
     shared = os.environ.get("CELL_STAGE_SHARED", "").split(",")
-    return service if stage is None or service in shared or service.endswith(f"--{stage}") else f"{service}--{stage}"
+    is_full = stage is None or "/" in service or service in shared or service.endswith(f"--{stage}")
+    return service if is_full else f"{service}--{stage}"
 
 
 def _list_run_folder(run: str) -> list[str]:

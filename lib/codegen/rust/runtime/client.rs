@@ -52,7 +52,7 @@ fn in_stage(service: String) -> String {
     let Ok(stage) = std::env::var("CELL_STAGE") else { return service };
     let suffix = format!("--{stage}");
     let shared = std::env::var("CELL_STAGE_SHARED").unwrap_or_default();
-    if service.ends_with(&suffix) || shared.split(',').any(|name| name == service) {
+    if service.contains('/') || service.ends_with(&suffix) || shared.split(',').any(|name| name == service) {
         return service;
     }
     service + &suffix

@@ -27,6 +27,7 @@ const INFO = {
   segmentBytes: 16,
   rttMicros: 68,
   acked: 120,
+  segmentsIn: 140,
   notSent: 144,
   sent: 200,
   resent: 208,
@@ -41,6 +42,9 @@ export interface TcpBacklog {
   readonly bytes: number;
   /** Whether the bytes wait because the peer's receive window is full. */
   readonly isPeerFull: boolean;
+  /** The packets ever received, bare acknowledgements included. */
+  readonly segmentsIn: number;
+  readonly rttMs: number;
 }
 
 /** The backlog of a TCP socket. Undefined for other descriptors, and where the kernel does not tell. */
@@ -53,7 +57,8 @@ export function tcpBacklog(fd: number): TcpBacklog | undefined {
   const onTheWay = Math.max(0, count(INFO.sent) - count(INFO.resent) - count(INFO.acked));
   const notSent = info.readUInt32LE(INFO.notSent);
   const isPeerFull = notSent > 0 && info.readUInt32LE(INFO.peerWindow) < info.readUInt32LE(INFO.segmentBytes);
-  return { bytes: onTheWay + notSent, isPeerFull };
+  const rttMs = info.readUInt32LE(INFO.rttMicros) / 1000;
+  return { bytes: onTheWay + notSent, isPeerFull, segmentsIn: info.readUInt32LE(INFO.segmentsIn), rttMs };
 }
 
 /** The smoothed round trip of a TCP socket. Undefined for other descriptors, and where the kernel does not tell. */

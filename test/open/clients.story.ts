@@ -1,0 +1,91 @@
+/** Programs that Cell does not run call an open service. */
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { bundledForNode } from "../../lib/codegen/node_bundle/mod.ts";
+import { type ClusterNode, lacksTools, TestCluster } from "../harness/mod.ts";
+import { deployDht, publishExchange, untilHosts, writeExchange } from "./calling_fixture.ts";
+
+let homes: TestCluster;
+let bob: ClusterNode;
+let key: string;
+
+beforeAll(async () => {
+  homes = TestCluster.ofHomes({ alice: {}, bob: {} });
+  const alice = homes.node("alice");
+  bob = homes.node("bob");
+  await Promise.all([alice.up(), bob.up()]);
+  await deployDht(bob, `127.0.0.1:${await deployDht(alice)}`);
+  const folder = writeExchange(alice);
+  key = await publishExchange(alice, folder);
+  await alice.ok(["deploy", folder]);
+  await bob.ok(["registry", "trust", "alice", key]);
+  await untilHosts(bob, 1);
+});
+afterAll(() => homes[Symbol.asyncDispose]());
+
+/** Runs a shell command in bob's folder, as a process of a stage, which must not change an open name. */
+async function output(command: string): Promise<string> {
+  const env = { ...process.env, CELL_HOME: bob.home, CELL_STAGE: "trial" };
+  const child = Bun.spawn(["sh", "-c", `(${command}) 2>&1`], { cwd: bob.folder, env, stdout: "pipe" });
+  return await child.stdout.text();
+}
+
+const generate = (file: string, ...more: string[]) =>
+  bob.ok(["generate", "alice/exchange", "-o", bob.write(file, ""), "--force", ...more]);
+
+test("cell test calls it, and can still mock it", async () => {
+  const file = bob.write(
+    "price.test.ts",
+    `import { expect, test } from "bun:test";
+import { mock } from "cell/test";
+import { price } from "cell:alice/exchange";
+test("real", async () => expect(await price("BTC")).toBe(3), 60_000);
+test("mocked", async () => {
+  using _ = mock("alice/exchange", { price: () => 7 });
+  expect(await price("BTC")).toBe(7);
+});`,
+  );
+  expect((await bob.ok(["test", file])).stderr).toContain("2 pass");
+});
+
+test.skipIf(lacksTools("node"))("the npm client calls and streams, and hears why a name leads nowhere", async () => {
+  bob.write("cell.cjs", bundledForNode("sdk/portable/mod.ts"));
+  bob.write(
+    "main.mjs",
+    `import cell from "./cell.cjs";
+const exchange = await cell.connect("alice/exchange");
+console.log(await exchange.price("BTC"), await exchange.who());
+for await (const tick of exchange.ticks()) console.log(tick);
+for (const name of ["alice/other", "nobody/exchange"]) await cell.connect(name).catch((error) => console.log(error.code));`,
+  );
+  expect(await output("node main.mjs")).toBe('3 {"service":"*@*"}\n1\n2\nNOT_FOUND\nPERMISSION_DENIED\n');
+});
+
+test("a generated client names the author by key", async () => {
+  const args = ["generate", "alice/exchange", "-l", "python", "--json"];
+  expect(await bob.json(args)).toMatchObject({ service: `${key}/exchange` });
+});
+
+const PROGRAMS = [
+  [
+    "python3",
+    "exchange.py",
+    "main.py",
+    'from exchange import *\nprint(int(ExchangeClient().price("BTC")))',
+    "python3 main.py",
+  ],
+  [
+    "node",
+    "exchange.mts",
+    "main.mts",
+    'import { ExchangeClient } from "./exchange.mts";\nconsole.log(String(await new ExchangeClient().price("BTC")));',
+    "node --no-warnings main.mts",
+  ],
+] as const;
+
+for (const [tool, client, main, source, command] of PROGRAMS) {
+  test.skipIf(lacksTools(tool))(`the generated ${client} calls it`, async () => {
+    await generate(client);
+    bob.write(main, source);
+    expect(await output(command)).toBe("3\n");
+  });
+}
