@@ -13,7 +13,7 @@ import { untilHosts, writeExchange } from "./calling_fixture.ts";
 
 const LEND = ["lend", "alice", "--memory", "512MB", "--cpu", "100%", "--disk", "1GB", "--yes"];
 const SEED = "10.42.0.1";
-const WAIT_MS = 120_000;
+const WAIT_MS = 90_000;
 const isSkipped = whyNoRouter() !== undefined || lacksLevel("bubblewrap");
 
 /** Starts a reachable machine, and the others each behind a router. All are in one DHT. */
