@@ -1,7 +1,13 @@
 /** Programs that Cell does not run call an open service. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import { join } from "node:path";
+import { MINUTE } from "../../lib/base/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { bundledForNode } from "../../lib/codegen/node_bundle/mod.ts";
-import { type ClusterNode, lacksTools, TestCluster } from "../harness/mod.ts";
+import { stageVariables } from "../../lib/host/home/mod.ts";
+import { type ClusterNode, TestCluster } from "../harness/mod.ts";
+import { UPGRADED_PROGRAMS } from "../project/clients/upgraded_programs.ts";
+import { HELLO, PRINTED } from "../release/fixtures/client_programs.ts";
 import { deployDht, publishExchange, untilHosts, writeExchange } from "./calling_fixture.ts";
 
 let homes: TestCluster;
@@ -17,6 +23,10 @@ beforeAll(async () => {
   const folder = writeExchange(alice);
   key = await publishExchange(alice, folder);
   await alice.ok(["deploy", folder]);
+  alice.write("hello/cell.toml", '[cell.access]\nallow = ["*@*"]\n');
+  alice.write("hello/index.ts", HELLO);
+  await publishExchange(alice, "./hello");
+  await alice.ok(["deploy", "./hello"]);
   await bob.ok(["registry", "trust", "alice", key]);
   await untilHosts(bob, 1);
 });
@@ -24,13 +34,10 @@ afterAll(() => homes[Symbol.asyncDispose]());
 
 /** Runs a shell command in bob's folder, as a process of a stage, which must not change an open name. */
 async function output(command: string): Promise<string> {
-  const env = { ...process.env, CELL_HOME: bob.home, CELL_STAGE: "trial" };
-  const child = Bun.spawn(["sh", "-c", `(${command}) 2>&1`], { cwd: bob.folder, env, stdout: "pipe" });
-  return await child.stdout.text();
+  const env = { ...process.env as Record<string, string>, CELL_HOME: bob.home, ...stageVariables({ name: "trial", shared: [] }) };
+  const { stdout, stderr } = await bob.cell(["-c", command], { command: ["sh"], env });
+  return stdout || stderr;
 }
-
-const generate = (file: string, ...more: string[]) =>
-  bob.ok(["generate", "alice/exchange", "-o", bob.write(file, ""), "--force", ...more]);
 
 test("cell test calls it, and can still mock it", async () => {
   const file = bob.write(
@@ -65,27 +72,10 @@ test("a generated client names the author by key", async () => {
   expect(await bob.json(args)).toMatchObject({ service: `${key}/exchange` });
 });
 
-const PROGRAMS = [
-  [
-    "python3",
-    "exchange.py",
-    "main.py",
-    'from exchange import *\nprint(int(ExchangeClient().price("BTC")))',
-    "python3 main.py",
-  ],
-  [
-    "node",
-    "exchange.mts",
-    "main.mts",
-    'import { ExchangeClient } from "./exchange.mts";\nconsole.log(String(await new ExchangeClient().price("BTC")));',
-    "node --no-warnings main.mts",
-  ],
-] as const;
-
-for (const [tool, client, main, source, command] of PROGRAMS) {
-  test.skipIf(lacksTools(tool))(`the generated ${client} calls it`, async () => {
-    await generate(client);
-    bob.write(main, source);
-    expect(await output(command)).toBe("3\n");
-  });
+for (const { language, tools, client, file, source, command } of UPGRADED_PROGRAMS) {
+  test.skipIf(lacksTools(...tools))(`a generated client in ${language} calls it`, async () => {
+    await bob.ok(["generate", "alice/hello", "--output", join(language, client)]);
+    bob.write(join(language, file), source);
+    expect(await output(`cd ${language} && ${command}`)).toBe(PRINTED);
+  }, 4 * MINUTE);
 }

@@ -134,6 +134,15 @@ test("every-node reaches a node that joins later, but no unfit one", () => {
   );
 });
 
+test("a deploy that only an absent node fits says that a bundle has to come first", () => {
+  const { world } = withHello({ nodes: [{}, { labels: { disk: "hdd" } }], later: 0 }, { keep: 1 });
+  world.nodes[1]!.crash();
+  world.run(1 * MINUTE);
+  const refusal = (where: string) => expect(() => world.nodes[0]!.keep("other", "v1", { where: [where] }));
+  refusal("disk=hdd").toThrow("first run cell bundle export --for bob FILE");
+  refusal("disk=ssd").toThrow(/^(?![^]*bundle)/);
+});
+
 test("a join moves services without downtime, but none with data", () => {
   const world = new SimulatedFleet({ nodes: [{}, { capacity: 1000 }], later: 1 });
   const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
