@@ -16,7 +16,7 @@ import { whyNotFederated } from "./why_not_federated.ts";
 /** How often a machine with an open service looks for vouches that have begun or ended, and for a crashed port. */
 const REVIEW_MS = 2 * SECOND;
 /** How long an invitation lasts. A lending that has begun by then keeps the relay open. */
-const INVITED_MS = 1 * MINUTE;
+const INVITED_MS = 2 * MINUTE;
 /** How long a health check, and a deploy, wait for the DHT. */
 const HEALTH_MS_MAX = 750 * MS;
 const DHT_MS_MAX = 4 * SECOND;
@@ -182,7 +182,7 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
     });
     const { seeded, isHost } = this.#seeding;
     const plan = { offers: packaged, seeded, relayed: [...this.#relayed, ...this.#invited.keys()] };
-    await process.follow(plan, isHost || this.#open.size > 0 || this.#invited.size > 0);
+    await process.follow(plan, isHost || packaged.length > 0 || this.#invited.size > 0);
   }
 }
 

@@ -25,7 +25,7 @@ export interface ReachFacts {
 /** Says whether strangers get to this machine, and otherwise what is in the way. */
 export function reachOf({ port, dhtNodes, isUnstored, router, visitor, missedBy, relays }: ReachFacts): Reach {
   const blocked = (why: string): Reach => ({ state: "blocked", text: why });
-  const open = `router and firewall forward TCP port ${port}`;
+  const open = `your router and firewall forward TCP port ${port}`;
   if (dhtNodes === undefined) {
     return blocked("no dht runs on this machine, so nobody finds it. Run: cell deploy dht --lan");
   }
