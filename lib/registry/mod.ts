@@ -48,6 +48,7 @@ export {
   exportAuthority,
   findService,
   forgetOwnMirrors,
+  type HistorySource,
   knownAuthors,
   noteOwnAuthor,
   OWN_NAME,

@@ -34,7 +34,11 @@ afterAll(() => homes[Symbol.asyncDispose]());
 
 /** Runs a shell command in bob's folder, as a process of a stage, which must not change an open name. */
 async function output(command: string): Promise<string> {
-  const env = { ...process.env as Record<string, string>, CELL_HOME: bob.home, ...stageVariables({ name: "trial", shared: [] }) };
+  const env = {
+    ...process.env as Record<string, string>,
+    CELL_HOME: bob.home,
+    ...stageVariables({ name: "trial", shared: [] }),
+  };
   const { stdout, stderr } = await bob.cell(["-c", command], { command: ["sh"], env });
   return stdout || stderr;
 }

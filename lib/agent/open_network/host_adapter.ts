@@ -103,7 +103,7 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
         const { name: service } = stored;
         const text = isPublic(stored)
           ? await answerWithin(whyNotFederated(), HEALTH_MS_MAX)
-          : await this.#offerOf(service).then((offer) => offer?.advice);
+          : await this.#offerOf(service).then((offer) => offer?.advice, (error) => toCellError(error).message);
         return text === undefined ? [] : [{ code: "open-not-offered", service, text }];
       }),
     );
@@ -130,7 +130,7 @@ export class HostAdapter implements Pick<OpenCallApi, "offerNews"> {
     );
     if (alone !== undefined) return `nobody finds it yet: ${alone}`;
     const { readPortStatus } = await import("../../service/open_port/mod.ts");
-    const reach = authority && readPortStatus()?.reach[authority];
+    const reach = authority === undefined ? undefined : readPortStatus()?.reach[authority];
     return reach?.state === "blocked" ? reach.text : advice ?? null;
   }
 

@@ -35,7 +35,7 @@ export const typescript: Language = {
       clientClass(schema, printer, warn),
       "",
       "/** What the client was compiled against. */",
-      `const SCHEMA: string = ${jsonText({ ...withoutDescriptions(schema), name: calledName })};`,
+      `const SCHEMA: string = ${jsonText(withoutDescriptions({ ...schema, name: calledName }))};`,
       "",
       runtimeText(),
     );

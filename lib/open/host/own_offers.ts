@@ -1,6 +1,12 @@
 import { MINUTE, orElse, SECOND, setBounded } from "../../base/mod.ts";
 import { isOpenPackage, packageManifest } from "../../package/mod.ts";
-import { knownAuthors, openReleasesOf, type PublicKey, type PublishedRelease, vouchedHostsOf } from "../../registry/mod.ts";
+import {
+  knownAuthors,
+  openReleasesOf,
+  type PublicKey,
+  type PublishedRelease,
+  vouchedHostsOf,
+} from "../../registry/mod.ts";
 import { fetchOpenRelease } from "../seed/mod.ts";
 import { FollowedAuthor } from "./followed_author.ts";
 import { hostKeyText } from "./host_key.ts";

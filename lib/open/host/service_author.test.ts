@@ -7,7 +7,11 @@ const [DEPLOYED, OTHER, ABSENT] = ["a".repeat(64), "b".repeat(64), "c".repeat(64
 const publisher = (name: string, sha256: string): TestAuthor =>
   TestAuthor.named(name).release("exchange", { package: sha256, open: { anyHost: false } });
 const authorOf = (sha256: string, ...trusted: TestAuthor[]): string | undefined =>
-  authorOfService("exchange", new Map(trusted.map(({ authority, history }) => [authority, history])), ([one]) => one!.package === ABSENT ? undefined : one!.package === sha256);
+  authorOfService(
+    "exchange",
+    new Map(trusted.map(({ authority, history }) => [authority, history])),
+    ([one]) => one!.package === ABSENT ? undefined : one!.package === sha256,
+  );
 
 test("publishing a service's name does not make its author", async () => {
   await using _home = new TestHome();

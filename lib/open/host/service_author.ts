@@ -2,7 +2,14 @@ import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { hostedAuthorFile } from "../../host/home/mod.ts";
 import { replaceFile, textIfReadable } from "../../host/sys/mod.ts";
-import { type History, openReleasesOf, ownAuthor, type PublicKey, type PublishedRelease, releasesByService } from "../../registry/mod.ts";
+import {
+  type History,
+  openReleasesOf,
+  ownAuthor,
+  type PublicKey,
+  type PublishedRelease,
+  releasesByService,
+} from "../../registry/mod.ts";
 
 /** Whether the open releases of an author, oldest first, include the deployed code. Undefined while that is unknown. */
 export type HasCode = (releases: readonly PublishedRelease[]) => boolean | undefined;

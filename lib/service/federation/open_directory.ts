@@ -9,7 +9,7 @@ import { type DialHost, dialHost, type HostLink } from "./dial_host.ts";
 const FRESH_MS = 15 * SECOND;
 /** The minimum interval between two searches of a client that reaches no host. */
 const RETRY_MS = 1 * SECOND;
-/** How long a call that has lost its last host waits for the other known addresses. Dead ones would take seconds. */
+/** How long a call that has lost its last host waits for the known addresses. Dead ones would take seconds. */
 const FAILOVER_MS = 500 * MS;
 /** A host is near if its round trip is at most twice that of the nearest, plus this. */
 const NEAR_SLACK_MS = 15 * MS;
@@ -100,8 +100,8 @@ export class OpenDirectory implements Directory {
       this.#failures.set(host.address, new CellError(loss.code, `the host at ${host.address}: ${loss.message}`));
       this.#lostAtMs = performance.now();
       if (this.#hosts.size > 0) continue;
-      const untried = this.#known!.service.addresses.filter((one) => one !== host.address && !this.#probing.has(one));
-      for (const address of untried) void this.#probe(address);
+      // The host itself may live, and only its connection be broken.
+      for (const address of this.#known!.service.addresses) if (!this.#probing.has(address)) void this.#probe(address);
     }
   }
 
