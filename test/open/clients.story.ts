@@ -64,8 +64,8 @@ test.skipIf(lacksTools("node"))("the npm client calls and streams, and hears why
     "main.mjs",
     `import cell from "./cell.cjs";
 const exchange = await cell.connect("alice/exchange");
-console.log(await exchange.price("BTC"), await exchange.who());
-for await (const tick of exchange.ticks()) console.log(tick);
+console.log(await exchange.call("price", ["BTC"]), await exchange.call("who", []));
+for await (const tick of exchange.stream("ticks", [])) console.log(tick);
 for (const name of ["alice/other", "nobody/exchange"]) await cell.connect(name).catch((error) => console.log(error.code));`,
   );
   expect(await output("node main.mjs")).toBe('3 {"service":"*@*"}\n1\n2\nNOT_FOUND\nPERMISSION_DENIED\n');

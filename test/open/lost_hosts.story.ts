@@ -25,9 +25,7 @@ describe.skipIf(whyNoLan() !== undefined)("four homes on one LAN", () => {
     await until(async () => (await carol.cell(["logs", "exchange"])).stdout.includes(mark), "the call to arrive");
     await beforeLoss?.();
     lan.disconnect(2);
-    const t0 = performance.now(); // TIMING
     const result = await call;
-    console.log("TIMING", mark, performance.now() - t0, result.stderr); // TIMING
     lan.connect(2);
     return result;
   };

@@ -144,7 +144,8 @@ function assertThere({ name, state, sinceMs }: Member): void {
   if (state === "alive" || state === "suspect") return;
   const forMs = sinceMs < MINUTE ? `${Math.round(sinceMs / SECOND)} s` : `${Math.round(sinceMs / MINUTE)} min`;
   const why = state === "failed"
-    ? `it has not answered the other nodes for ${forMs}. Look at that machine: cell up there brings it back`
+    ? `it has not answered the other nodes for ${forMs}. Look at that machine: cell up there brings it back. ` +
+      "For a node without a link, see how to deploy by bundles: cell help guide far-links"
     : `it was shut down or left the cluster ${forMs} ago. Run cell up there, or cell join if it has left`;
   throw notStartedError("UNAVAILABLE", `reaching the nucleus of node ${name}: ${why}`);
 }
