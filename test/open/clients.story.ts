@@ -34,7 +34,11 @@ afterAll(() => homes[Symbol.asyncDispose]());
 
 /** Runs a shell command in bob's folder, as a process of a stage, which must not change an open name. */
 async function output(command: string): Promise<string> {
-  const env = { ...process.env as Record<string, string>, CELL_HOME: bob.home, ...stageVariables({ name: "trial", shared: [] }) };
+  const env = {
+    ...process.env as Record<string, string>,
+    CELL_HOME: bob.home,
+    ...stageVariables({ name: "trial", shared: [] }),
+  };
   const { stdout, stderr } = await bob.cell(["-c", command], { command: ["sh"], env });
   return stdout || stderr;
 }
@@ -60,8 +64,8 @@ test.skipIf(lacksTools("node"))("the npm client calls and streams, and hears why
     "main.mjs",
     `import cell from "./cell.cjs";
 const exchange = await cell.connect("alice/exchange");
-console.log(await exchange.price("BTC"), await exchange.who());
-for await (const tick of exchange.ticks()) console.log(tick);
+console.log(await exchange.call("price", ["BTC"]), await exchange.call("who", []));
+for await (const tick of exchange.stream("ticks", [])) console.log(tick);
 for (const name of ["alice/other", "nobody/exchange"]) await cell.connect(name).catch((error) => console.log(error.code));`,
   );
   expect(await output("node main.mjs")).toBe('3 {"service":"*@*"}\n1\n2\nNOT_FOUND\nPERMISSION_DENIED\n');
