@@ -16,6 +16,7 @@ const OWN_LOOPS = {
     "lib/events/service/event_hand_over.ts",
     "lib/gateway/catalog/blocking_queries.ts",
     "lib/gateway/dashboard/page/form_call.ts",
+    "lib/open/relay/relay.ts",
     "lib/project/create_service.ts",
     "lib/store/membership/member_survey.ts",
     "lib/store/replica/command_submitter.ts",
