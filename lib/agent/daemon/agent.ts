@@ -137,6 +137,8 @@ export class Agent implements AgentProcess {
       ...kept.findings(),
       ...(await Promise.all([events.eventFindings(), this.parts.runs.runFindings()])).flat(),
       ...cluster.findings(),
+      ...await this.parts.openHost.reachFindings(),
+      ...await this.parts.openHost.offerFindings(),
     ];
   }
 

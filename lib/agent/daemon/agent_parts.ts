@@ -124,7 +124,13 @@ export class AgentParts {
     this.domains = new DomainsAdapter({ local, cluster, fleet, delegation, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains, delegation });
     this.notify = new NotifyAdapter(cluster, fleet, log);
-    this.lend = new LendAdapter({ local, node, handlers: () => this.handlers, log });
+    this.lend = new LendAdapter({
+      local,
+      node,
+      handlers: () => this.handlers,
+      invite: (key) => this.openHost.invite(key),
+      log,
+    });
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
     const { deployed } = local.supervisor;
     this.openHost = new HostAdapter({ deployed, command: options.hostCommand, log });
@@ -233,6 +239,7 @@ export class AgentParts {
     const { supervisor } = local;
     let bundles: Promise<object> | undefined;
     let upgrades: Promise<object> | undefined;
+    const openCalls = new CallAdapter(supervisor.deployed, log);
     return [
       node,
       new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
@@ -276,8 +283,8 @@ export class AgentParts {
       new AuthorityService(cluster),
       this.history,
       this.#createAccess(),
-      new ReachRpcHandler(this.bridges),
-      new CallAdapter(supervisor.deployed, log),
+      new ReachRpcHandler(this.bridges, openCalls),
+      openCalls,
       this.openHost,
     ];
   }

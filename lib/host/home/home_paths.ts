@@ -39,6 +39,11 @@ export function socketFile(name: string): string {
   return join(runDirectory(), `${name}.sock`);
 }
 
+/** The file in which the process of the open network's port tells its state. It exists while that port is open. */
+export function openPortFile(): string {
+  return join(home(), "run", "open-port.status");
+}
+
 /** Returns `cache/` in the home, for data that can be recomputed. Created and checked like `runDirectory`. */
 export function cacheDirectory(): string {
   return innerDirectory("cache");
@@ -215,6 +220,11 @@ export function ownAuthorFile(): string {
 /** The folder that lists the open services which this machine has used. It exists only after the first use. */
 export function usedServicesDirectory(): string {
   return join(home(), "registry", "used");
+}
+
+/** The file with the key of the author under whom a deployed service is offered. Its name begins with the format. */
+export function hostedAuthorFile(service: string): string {
+  return join(home(), "registry", "hosted", `1.${service}`);
 }
 
 /** Identifies a folder on disk, independently of its path. */

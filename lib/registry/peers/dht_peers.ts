@@ -1,4 +1,4 @@
-import { CellError, MINUTE, setBounded, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 import type * as Dht from "../../dht/role_api.ts";
 import DHT_SCHEMA from "../../dht/role_schema.json" with { type: "json" };
 import { isServiceNotFound } from "../../rpc/routing/mod.ts";
@@ -27,15 +27,25 @@ const largeSwarms = new Map<string, { readonly addresses: readonly string[]; rea
  * Returns the peers that have announced an author's key or a package's hash in the DHT. Empty if no `dht` role runs.
  */
 export async function dhtPeers(key: string): Promise<PeerSource[]> {
-  const known = largeSwarms.get(key);
-  const isFresh = known !== undefined && performance.now() - known.atMs < LARGE_SWARM_MS;
-  const addresses = isFresh ? known.addresses : await callDht("providers", { key }, "auto") ?? [];
-  if (!isFresh && addresses.length >= LARGE_SWARM) {
-    setBounded(largeSwarms, key, { addresses, atMs: performance.now() }, LARGE_SWARMS_MAX);
-  }
+  const addresses = await dhtProviders(key);
   // Shuffle, so that a flood of false announcements cannot hide the same peers every time.
   const shuffled = addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place);
   return shuffled.slice(0, DHT_PEERS_MAX).map(({ address }) => httpPeer(address));
+}
+
+/** Returns the addresses that are announced under `key`. `swarm` is the key whose providers all make this lookup. */
+export async function dhtProviders(key: string, swarm: string = key): Promise<readonly string[]> {
+  const fresh = (key: string): readonly string[] | undefined => {
+    const known = largeSwarms.get(key);
+    return known !== undefined && performance.now() - known.atMs < LARGE_SWARM_MS ? known.addresses : undefined;
+  };
+  const known = fresh(key);
+  if (known !== undefined) return known;
+  const addresses = await callDht("providers", { key }, "auto") ?? [];
+  if (addresses.length >= LARGE_SWARM || (addresses.length > 0 && fresh(swarm) !== undefined)) {
+    setBounded(largeSwarms, key, { addresses, atMs: performance.now() }, LARGE_SWARMS_MAX);
+  }
+  return addresses;
 }
 
 /** Returns the client for a peer that runs `cell registry serve` at HOST:PORT. */
@@ -60,6 +70,29 @@ export function httpPeer(address: string): PeerSource {
 /** Whether the role `dht` runs on this machine. */
 export async function hasDht(): Promise<boolean> {
   return await callDht("stats", undefined, "uds") !== undefined;
+}
+
+/** Throws UNAVAILABLE if no other node answers. The role would answer a lookup of a real key from its own copy. */
+async function assertDhtAnswers(transport: "auto" | "uds"): Promise<void> {
+  await callDht("providers", { key: crypto.randomUUID() }, transport);
+}
+
+/** Says why the running role `dht` can neither store nor find anything at another node; undefined if it can. */
+export async function whyDhtIsAlone(transport: "auto" | "uds"): Promise<string | undefined> {
+  const advice = "Check its --bootstrap or --lan, and that UDP passes the firewalls. See: cell dht stats";
+  if ((await callDht("stats", undefined, transport))?.nodes === 0) return `the dht knows no other node. ${advice}`;
+  return await assertDhtAnswers(transport).then(() => undefined, () => `no other node of the DHT answers. ${advice}`);
+}
+
+/**
+ * Announces a port through this machine's role `dht`. Returns false if none runs. Throws UNAVAILABLE if the role knows
+ * other nodes, and none of them answers.
+ */
+export async function announcePort(key: string, port: number, ttlMs: number): Promise<boolean> {
+  const announced = await callDht("announce", { key, port, ttl_secs: ttlMs / SECOND }, "uds");
+  // One copy may be the role's own.
+  if (announced?.copies === 1 && (await callDht("stats", undefined, "uds"))?.nodes !== 0) await assertDhtAnswers("uds");
+  return announced !== undefined;
 }
 
 /** Calls the role `dht`; undefined if none runs. The transport "uds" keeps the call on this machine. */
