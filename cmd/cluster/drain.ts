@@ -72,8 +72,9 @@ export function command(program: Program): AnyCommand {
       // services with replicated data. Its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (json) await printJson({ node: name, isDrained: remaining.length === 0, remaining, staying });
-      warn(stayingWarnings(name, staying, services));
-      if (delegation?.nodes.some(({ isServing }) => isServing)) return;
+      const hasStandIn = delegation?.nodes.some(({ isServing }) => isServing);
+      warn(stayingWarnings(name, staying.filter((service) => !hasStandIn || service !== "gateway"), services));
+      if (hasStandIn) return;
       if (wasPublic && !byHand.includes("gateway")) {
         warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);
       } else if (delegation) warn([`no other public node serves, so ${delegation.name} still leads to ${name}`]);

@@ -12,7 +12,7 @@ import { type FleetNode, isIdOf, type KeptService, type Member } from "../../lib
 import { type AgentClient, connectToAgent, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { asksForJson } from "../command/json_option.ts";
-import { servicesOfApp } from "../options/app_services.ts";
+import { servicesOfApp, servicesOfAppNamed } from "../options/app_services.ts";
 import { isListed, parseDeployedName } from "../options/service_name.ts";
 import { isAppOperand } from "../remote/app_operand.ts";
 import { confirm } from "../terminal/confirm.ts";
@@ -35,11 +35,15 @@ export async function findGroup(operand: string): Promise<KeptService[] | undefi
   const { services, nodes } = await agent.fleet();
   if (ofApp !== undefined) return services.filter(({ name }) => ofApp.includes(name));
   const named = nodes.filter(({ id, name }) => name === operand || isIdOf(operand, id));
-  if (named.length === 0) return undefined;
+  if (named.length === 0) {
+    const ofName = await servicesOfAppNamed(agent, operand);
+    return ofName.length === 0 ? undefined : services.filter(({ name }) => ofName.includes(name));
+  }
   // The replacement of a lost node may have its name.
   const lost = named.filter(({ isLive }) => !isLive);
   if (lost.length === 0) {
-    throw new CellError("FAILED_PRECONDITION", `${operand} is not lost. To take its services off it: cell drain`);
+    const advice = `To take its services off it: cell drain ${operand}`;
+    throw new CellError("FAILED_PRECONDITION", `${operand} is not lost. ${advice}`);
   }
   const members = await agent.members();
   return services.filter((kept) =>

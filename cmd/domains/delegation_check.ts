@@ -61,7 +61,9 @@ async function checkParent(delegation: Delegation): Promise<DelegationCheck> {
     all.some((other) => Bun.deepEquals(other, one));
   const records = needed.map((record) => ({ ...record, isPresent: isIn(found, record) }));
   const surplus = found.filter((record) => !isIn(needed, record))
-    .map(({ name, type, value }) => `the record ${name} ${type} ${value} leads to no public node. Remove it`);
+    .map(({ name, type, value }) =>
+      `the record ${name} ${type} ${value} is not needed. Remove it once the others are there`
+    );
   const missing = "records are missing. Add them at your DNS provider, and run this command again";
   return { records, problems: [...records.every(({ isPresent }) => isPresent) ? [] : [missing], ...surplus] };
 }

@@ -61,7 +61,7 @@ describe.skipIf(lacksDnsStage())("a delegated name", () => {
     const { records, problems } = await check();
     expect(records.map(({ isPresent }) => isPresent)).toEqual([true, true, true]);
     expect(problems).toEqual([
-      expect.stringContaining(`${ZONE} NS old.example.com leads to no public node`),
+      expect.stringContaining(`${ZONE} NS old.example.com is not needed`),
       expect.stringContaining(`${TRANSLATED_VPS_ADDRESS}:53 over TCP.`),
       expect.stringContaining(`[${VPS_IPV6_ADDRESS}]:53 over TCP.`),
     ]);

@@ -63,7 +63,7 @@ describe.skipIf(lacksDnsStage())("a site on a delegated name", () => {
     const sinceMs = Date.now();
     const ann = stage.home.node("ann");
     for (const [machine, other] of [PUBLIC, PUBLIC.toReversed()] as [PublicMachine, PublicMachine][]) {
-      await ann.ok(["drain", machine]);
+      expect((await ann.ok(["drain", machine])).stderr).not.toContain("gateway. No other node stands in");
       expect(await answerOf(machine)).toEqual([ADDRESSES[other]]);
       // A drained node may go off at once, so the second one gets no time to shut down.
       await (machine === "vps" ? stage.home.shutDown(machine) : stage.home.cutPower(machine));

@@ -175,7 +175,7 @@ describe.skipIf(lacksPublicStage() || lacksSsh() || lacksTools("unshare"))("the 
       expect([setup]).toEqual(commandsOf("With another authority"));
       await laptop.type(setup!, ["...: cell data takeover vps --remote root@vps2"]);
     });
-    await laptop.type("cell data takeover ./notes --remote root@vps2", ["error: ...nothing was changed..."]);
+    await laptop.type("cell data takeover notes --remote root@vps2", ["error: ...nothing was changed..."]);
     await laptop.type("cell data takeover ./notes --yes --remote root@vps2", [
       "one: ... owns ...",
       "two: ... owns ...",

@@ -43,9 +43,8 @@ export async function lookUpTexts(name: string): Promise<string[]> {
 export function challengeAdvice(host: string, zone: string): string {
   const name = challengeName(host);
   const check = `cell domains delegate ${zone}`;
-  return name.endsWith(`.${zone}`)
-    ? `${name} does not lead here: check the NS records and port 53 with ${check}`
-    : `${name} does not lead here: add the DNS record "${name}. CNAME ${
-      challengeName(zone)
-    }.". If it exists, run ${check}`;
+  const advice = name.endsWith(`.${zone}`)
+    ? `check the NS records and port 53 with ${check}`
+    : `add the DNS record "${name}. CNAME ${challengeName(zone)}.". If it exists, run ${check}`;
+  return `${name} does not lead here: ${advice}. Then run cell domains renew '${host}'`;
 }
