@@ -108,6 +108,7 @@ export {
   hasAgent,
   hasDht,
   historySourceOf,
+  inTurns,
   peerHistorySources,
   type PeerSource,
   relayedAddresses,

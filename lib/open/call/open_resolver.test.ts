@@ -13,6 +13,15 @@ test("a flood of announcements is bounded, and does not hide the same hosts ever
   expect(someOf(addresses)).not.toEqual(someOf(addresses));
 });
 
+test("a relay that makes guests up hides neither the direct hosts nor the first guests of another relay", () => {
+  const guestsOf = (relay: string, length: number): string[] =>
+    Array.from({ length }, (_, index) => `${relay}/${index.toString(16).padStart(8, "0")}`);
+  const honest = guestsOf("192.0.2.3:9047", 32);
+  const chosen = someOf(["192.0.2.1:9046", ...guestsOf("192.0.2.2:9047", 256), ...honest]);
+  expect(chosen).toHaveLength(ADDRESSES_MAX);
+  expect(chosen).toEqual(expect.arrayContaining(["192.0.2.1:9046", ...honest.slice(0, 8)]));
+});
+
 test("a history that is older than max_age is refused", async () => {
   await using _home = new TestHome();
   const author = TestAuthor.named("alice").release("exchange", { open: { anyHost: false } });

@@ -1,9 +1,10 @@
-import { abridged, CellError, MINUTE, SECOND, setBounded, shuffle } from "../../base/mod.ts";
+import { abridged, CellError, MINUTE, SECOND, setBounded } from "../../base/mod.ts";
 import { isOpenPackage } from "../../package/mod.ts";
 import {
   authorTitle,
   callDht,
   type History,
+  inTurns,
   latestVouchesOf,
   openReleasesOf,
   type PublicKey,
@@ -149,9 +150,9 @@ async function fetchTypes(author: FollowedAuthor, releases: readonly PublishedRe
   }
 }
 
-/** Chooses at random, so that a flood of false announcements cannot hide the same hosts every time. */
+/** Chooses the addresses that a caller dials. */
 export function someOf(addresses: readonly string[]): string[] {
-  return shuffle([...addresses], Math.random).slice(0, ADDRESSES_MAX);
+  return inTurns(addresses).slice(0, ADDRESSES_MAX);
 }
 
 function problemOf(

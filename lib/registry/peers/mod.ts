@@ -24,5 +24,5 @@ export {
   peerSourceProviders,
 } from "./find_peers.ts";
 export { ADDRESS_DOWNLOADS_MAX, DOWNLOADS_MAX, startItemServer, startItemSocket } from "./public_download_server.ts";
-export { relayedAddresses } from "./relayed_peers.ts";
+export { inTurns, relayedAddresses } from "./relayed_peers.ts";
 export { serveItem } from "./serve_package_or_history.ts";
