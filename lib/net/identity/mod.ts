@@ -98,6 +98,7 @@ export {
   readPrivateKey,
   SIGNATURE_BYTES,
   signRaw,
+  verifyRaw,
 } from "./key_pair.ts";
 export { readKeyFile } from "./read_key_file.ts";
 export { INSTANCE_LIFETIME_MS, NodeIdentity, verifyNodeSignature } from "./node_identity.ts";

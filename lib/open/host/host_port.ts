@@ -1,4 +1,12 @@
-import { ANY_HOSTS, CellError, ConnectionQuota, isPrivateAddress, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  ANY_HOSTS,
+  CellError,
+  ConnectionQuota,
+  formatPublicKey,
+  isPrivateAddress,
+  SECOND,
+  toCellError,
+} from "../../base/mod.ts";
 import type { KeyPair } from "../../net/identity/mod.ts";
 import { listenOpen, networkOf, type OpenListener, type Origin } from "../../net/tls/mod.ts";
 import { ADDRESS_DOWNLOADS_MAX, DOWNLOADS_MAX } from "../../registry/mod.ts";
@@ -34,15 +42,17 @@ export class HostPort {
   /** The networks of relayed callers, by the port of the local connection that carries each. */
   readonly #relayed = new Map<number, string>();
   #listener: OpenListener | undefined;
+  #key = "";
 
-  /** `onChange` is called when `visitors` or the relay's guests have changed. */
+  /** `onChange` is called when `visitors` or the relay's `guestsOf` have changed. */
   constructor(log: (line: string) => void, private readonly onChange: () => void) {
     this.seed = new SeedServer(log);
-    this.relay = new Relay(onChange);
+    this.relay = new Relay(() => this.#key, onChange);
   }
 
   /** Listens at `port`, or at a free one if that is taken, and returns the number. Throws like `listenOpen`. */
   async listen(key: KeyPair, host: string, port: number): Promise<number> {
+    this.#key = formatPublicKey(key.publicKey);
     const listenAt = (port: number): Promise<OpenListener> =>
       listenOpen({
         host,

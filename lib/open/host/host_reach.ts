@@ -1,4 +1,5 @@
-import { isPrivateAddress } from "../../base/mod.ts";
+import { formatPublicKey, isPrivateAddress } from "../../base/mod.ts";
+import { type KeyPair, signRaw } from "../../net/identity/mod.ts";
 import { dhtProviders } from "../../registry/mod.ts";
 import { type Reach, relaysKeyOf } from "../../service/open_port/mod.ts";
 import { type OwnPort, RelayGuest } from "../relay/mod.ts";
@@ -17,7 +18,7 @@ export class HostReach {
   constructor(
     private readonly port: HostPort,
     private readonly announcer: HostAnnouncer,
-    private readonly key: string,
+    private readonly key: KeyPair,
     private readonly onChange: () => void,
   ) {}
 
@@ -32,7 +33,8 @@ export class HostReach {
     }
     const { port, announcer, key } = this;
     const own: OwnPort = {
-      key,
+      key: formatPublicKey(key.publicKey),
+      sign: (bytes) => signRaw(key, bytes),
       local: port.local,
       outsidePort: () => announcer.outsidePort,
       isReached: () => this.#visitor() !== undefined,

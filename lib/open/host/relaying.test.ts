@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { formatPublicKey, HOUR, KIB, MIB, SECOND } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
-import { createKeyPair } from "../../net/identity/mod.ts";
+import { createKeyPair, type KeyPair, signRaw } from "../../net/identity/mod.ts";
 import { TestAuthor } from "../../registry/core/testing/test_author.ts";
 import { storeHistory } from "../../registry/authors/mod.ts";
 import { ADDRESS_DOWNLOADS_MAX } from "../../registry/mod.ts";
@@ -20,15 +20,16 @@ const NAME = `${AUTHOR}/exchange`;
 const METHODS: TestMethods = {
   echo: { fn: (text: unknown) => text, method: { params: [{ name: "text", type: { kind: "string" } }] } },
 };
-const BOUNDS: Relaying = { authors: [AUTHOR], guestsMax: 32, bytesPerSecond: 100 * MIB };
+const BOUNDS: Relaying = { authors: [AUTHOR], vouched: new Map(), guestsMax: 32, bytesPerSecond: 100 * MIB };
 const NEVER = new AbortController().signal;
 
 async function openPort(home: TestHome) {
   const pair = createKeyPair();
-  const port = new HostPort(() => {}, () => {});
+  const changes = { count: 0 };
+  const port = new HostPort(() => {}, () => changes.count++);
   const address = `127.0.0.1:${await port.listen(pair, "127.0.0.1", 0)}`;
   home.defer(() => port.close());
-  return { port, address, key: formatPublicKey(pair.publicKey) };
+  return { port, address, pair, changes, key: formatPublicKey(pair.publicKey) };
 }
 
 /** A relay, and a host that has asked it for a seat. */
@@ -42,9 +43,11 @@ async function stage(home: TestHome, bounds: Relaying = BOUNDS) {
   const schema = schemaOf("local", METHODS);
   host.port.offer([{ name: NAME, localService: "local", package: "a".repeat(64), isSwapping: false, schema }]);
   const attributed: string[] = [];
-  const seek = async (outsidePort: number = closed.port.local.port): Promise<RelayGuest> => {
+  const announced = [host.address, relay.address];
+  const seek = async (outsidePort = closed.port.local.port, signer: KeyPair = host.pair): Promise<RelayGuest> => {
     const own = {
       key: host.key,
+      sign: (bytes: Uint8Array) => signRaw(signer, bytes),
       local: host.port.local,
       outsidePort: () => outsidePort,
       isReached: () => false,
@@ -54,7 +57,7 @@ async function stage(home: TestHome, bounds: Relaying = BOUNDS) {
         return host.port.attribute(localPort, network);
       },
     };
-    const guest = new RelayGuest(AUTHOR, own, () => Promise.resolve([host.address, relay.address]), () => {});
+    const guest = new RelayGuest(AUTHOR, own, () => Promise.resolve(announced), () => {});
     home.defer(() => guest.close());
     await until(() => guest.hasSearched, "a search");
     return guest;
@@ -65,7 +68,7 @@ async function stage(home: TestHome, bounds: Relaying = BOUNDS) {
     home.defer(() => client.close());
     return client;
   };
-  return { relay, host, schema, attributed, seek, relayed, connect };
+  return { relay, host, schema, announced, attributed, seek, relayed, connect };
 }
 
 test("a host that a relay cannot dial is called through it, under its own key", async () => {
@@ -140,6 +143,37 @@ test("a relay seats only its authors' hosts, and no more than its owner allows",
   relay.port.relay.allow(BOUNDS);
   await Promise.all(Array.from({ length: ADDRESS_GUESTS_MAX }, () => seek()));
   expect(await guestsAt(relay.address, AUTHOR)).toHaveLength(ADDRESS_GUESTS_MAX);
+});
+
+test("a vouched host takes a stranger's seat at a full relay, and a stranger cannot pose as it", async () => {
+  await using home = new TestHome();
+  const { relay, host, seek } = await stage(home, { ...BOUNDS, guestsMax: 1 });
+  const stranger = await seek(undefined, createKeyPair());
+  relay.port.relay.allow({ ...BOUNDS, guestsMax: 1, vouched: new Map([[AUTHOR, [host.key]]]) });
+  expect((await seek(undefined, createKeyPair())).relays).toEqual([]);
+  expect((await seek()).relays).toEqual([relay.address]);
+  await until(() => stranger.relays.length === 0, "the stranger's seat to end");
+});
+
+test("a guest takes one seat at an address, however many relays are announced there", async () => {
+  await using home = new TestHome();
+  const { announced, seek } = await stage(home);
+  const second = await openPort(home);
+  second.port.relay.allow(BOUNDS);
+  announced.push(second.address);
+  expect((await seek()).relays).toHaveLength(1);
+});
+
+test("guests that come and go do not change what a relay announces", async () => {
+  await using home = new TestHome();
+  const { relay, seek } = await stage(home);
+  for (let count = 0; count < 3; count++) {
+    (await seek()).close();
+    await until(async () => (await guestsAt(relay.address, AUTHOR)).length === 0, "the seat to end");
+  }
+  expect([relay.changes.count, relay.port.relay.guestsOf]).toEqual([1, [AUTHOR]]);
+  relay.port.relay.allow(undefined);
+  expect(relay.port.relay.guestsOf).toEqual([]);
 });
 
 test("one address has 32 relayed connections, and gets a closed one back", async () => {

@@ -22,7 +22,7 @@ import { DhtAnnouncements, ownAuthor, registrySettings } from "../../registry/mo
 import { guestsKeyOf, type PortStatus, readPortStatus, relaysKeyOf } from "../../service/open_port/mod.ts";
 import type { Relaying } from "../relay/mod.ts";
 import { HostAnnouncer } from "./host_announcer.ts";
-import { hostKey, hostKeyText } from "./host_key.ts";
+import { hostKey } from "./host_key.ts";
 import { HostPort, type TypedOffer } from "./host_port.ts";
 import { type HostPlan, isEmptyPlan, type PackagedOffer } from "./host_process.ts";
 import { HostReach } from "./host_reach.ts";
@@ -65,7 +65,7 @@ class Host {
 
   constructor(private readonly port: HostPort, private readonly changed: Notifier) {
     this.#announcer = new HostAnnouncer(port.local.port, log);
-    this.#reach = new HostReach(port, this.#announcer, hostKeyText(), () => changed.notify());
+    this.#reach = new HostReach(port, this.#announcer, hostKey(), () => changed.notify());
     // Separate loops, so that a slow DHT keeps no withdrawn release on offer, and many packages delay no host.
     const passes = [() => this.#review(), () => this.#announce(), () => this.#announceSeed()];
     this.#loops = Promise.all(passes.map((pass) => this.#repeat(pass)));
@@ -105,9 +105,9 @@ class Host {
   #review(): void {
     const { seed: { catalog }, relay, local } = this.port;
     const hosted = this.#names.map((name) => name.split("/")[0]!);
-    this.#relaying = relayingFor([...hosted, ...catalog.authors, ...this.#plan.relayed]);
-    relay.allow(this.#relaying);
     catalog.update(this.#plan.seeded);
+    this.#relaying = relayingFor([...hosted, ...catalog.authors, ...this.#plan.relayed], catalog.vouchedHosts());
+    relay.allow(this.#relaying);
     // Other seeds have all that a mere seed has, but an author's new release is nowhere else.
     const own = catalog.authors.filter((authority) => authority === ownAuthor()?.authority);
     this.#reach.follow([...new Set([...own, ...hosted])]);
@@ -148,11 +148,11 @@ function log(line: string): void {
 }
 
 /** Reads the owner's bounds. A damaged node.toml turns relaying off, and `cell health` reports the damage. */
-function relayingFor(authors: readonly string[]): Relaying | undefined {
+function relayingFor(authors: readonly string[], vouched: Relaying["vouched"]): Relaying | undefined {
   const { relayHostsMax = 0, relayBytesPerSecond = 0 } = orElse(registrySettings, undefined) ?? {};
   if (relayHostsMax === 0 || relayBytesPerSecond === 0) return undefined;
   const chosen = [...new Set(authors)].slice(0, RELAYED_AUTHORS_MAX);
-  return { authors: chosen, guestsMax: relayHostsMax, bytesPerSecond: relayBytesPerSecond };
+  return { authors: chosen, vouched, guestsMax: relayHostsMax, bytesPerSecond: relayBytesPerSecond };
 }
 
 /** Reads an offer's types. One damaged package must not end the other offers, the seed or the relay. */

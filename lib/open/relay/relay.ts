@@ -1,10 +1,9 @@
-import { answerWithin, assert, CellError, ConnectionQuota, KIB, Notifier, SECOND } from "../../base/mod.ts";
+import { answerWithin, assert, CellError, ConnectionQuota, KIB, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
 import { createServer, currentCall, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { networkOfAddress } from "../../service/mod.ts";
 import { type Arrival, dialPort, RELAY, RELAY_SCHEMA, SEED } from "../../service/open_port/mod.ts";
+import { provedKey, type Seat, seated, type Seating, seatRequest } from "./seats.ts";
 
-/** The maximum number of guests at one address, so that no address takes all seats. */
-export const ADDRESS_GUESTS_MAX = 8;
 /** The limits for relayed connections and for dials back, in total and for one address. */
 const CONNECTIONS = { max: 256, nodeMax: 32 } as const;
 const DIALS = { max: 64, nodeMax: 16 } as const;
@@ -14,20 +13,19 @@ const ANSWER_MS_MAX = 5 * SECOND;
 const TURN_BYTES = 16 * KIB;
 /** After a pause, the bytes of this time pass at once. */
 const BURST_MS = 1 * SECOND;
+/** How long `guestsOf` names an author whose last guest has left. A stranger could otherwise flood the DHT by coming and going. */
+const LINGER_MS = 1 * MINUTE;
 
 /** What the owner lets a relay do. */
-export interface Relaying {
-  readonly authors: readonly string[];
-  readonly guestsMax: number;
+export interface Relaying extends Seating {
   /** For all connections and both directions together. Above zero. */
   readonly bytesPerSecond: number;
 }
 
 type Bytes = AsyncIterable<Uint8Array>;
 
-interface Guest {
-  readonly author: string;
-  readonly network: string;
+interface Guest extends Seat {
+  readonly id: string;
   /** The callers of which the guest has not been told. */
   readonly arrivals: Set<Arrival>;
   readonly changed: Notifier;
@@ -38,6 +36,8 @@ export class Relay {
   readonly server: RpcServer;
   #relaying: Relaying | undefined;
   readonly #guests = new Map<string, Guest>();
+  /** By author: when a guest has last left. */
+  readonly #leftAtMs = new Map<string, number>();
   /** By ticket: takes the guest's bytes, and returns the caller's. */
   readonly #waiting = new Map<string, (answer: Bytes) => Bytes>();
   readonly #connections = new ConnectionQuota(CONNECTIONS);
@@ -45,13 +45,13 @@ export class Relay {
   /** When the bytes that have passed are paid for. */
   #paidAtMs = -Infinity;
 
-  /** `onGuest` is called when a guest has come or gone. */
-  constructor(private readonly onGuest: () => void) {
+  /** `ownKey` returns the key that the port shows. `onAuthor` is called when `guestsOf` has gained one. */
+  constructor(private readonly ownKey: () => string, private readonly onAuthor: () => void) {
     const handlers = {
       dialBack: { fn: (port: number) => this.#dialBack(port) },
-      attend: { fn: (author: string) => this.#attend(author) },
+      attend: { fn: (author: string, key: string, signature: Uint8Array) => this.#attend(author, key, signature) },
       guests: {
-        fn: (author: string) => [...this.#guests].filter(([, one]) => one.author === author).map(([id]) => id),
+        fn: (author: string) => this.#seated().filter((one) => one.author === author).map(({ id }) => id),
       },
       relay: { fn: (guest: string, bytes: Bytes) => this.#relay(guest, bytes) },
       answer: { fn: (ticket: string, bytes: Bytes) => this.#answer(ticket, bytes) },
@@ -61,19 +61,30 @@ export class Relay {
     this.server = createServer({ schema: RELAY_SCHEMA, handlers, instance: RELAY, limits, log: () => {} });
   }
 
-  /** The authors who have guests here. */
+  /** The authors who have guests here, or had one a moment ago. */
   get guestsOf(): string[] {
-    return [...new Set(this.#guests.values().map(({ author }) => author))];
+    const present = new Set(this.#guests.values().map(({ author }) => author));
+    const lingers = (author: string): boolean =>
+      performance.now() - (this.#leftAtMs.get(author) ?? -Infinity) < LINGER_MS;
+    return this.#relaying?.authors.filter((author) => present.has(author) || lingers(author)) ?? [];
   }
 
   /** Sets the bounds, and sends the guests beyond them away. Undefined ends the relayed connections, too. */
   allow(relaying: Relaying | undefined): void {
     this.#relaying = relaying;
-    const kept = [...this.#guests.values()].filter(({ author }) => relaying?.authors.includes(author))
-      .slice(0, relaying?.guestsMax);
-    for (const [id, guest] of this.#guests) {
-      if (kept.includes(guest)) continue;
-      this.#guests.delete(id);
+    this.#unseat();
+  }
+
+  #seated(): Guest[] {
+    return this.#relaying === undefined ? [] : seated([...this.#guests.values()], this.#relaying);
+  }
+
+  /** Sends away the guests for whom there is no seat. */
+  #unseat(): void {
+    const kept = new Set(this.#seated());
+    for (const guest of this.#guests.values()) {
+      if (kept.has(guest)) continue;
+      this.#guests.delete(guest.id);
       guest.changed.notify();
     }
   }
@@ -89,19 +100,18 @@ export class Relay {
   }
 
   /** Keeps the caller as a guest, and tells it who arrives. The first list is empty, and confirms the seat. */
-  async *#attend(author: string): AsyncGenerator<Arrival[]> {
+  async *#attend(author: string, claimedKey: string, signature: Uint8Array): AsyncGenerator<Arrival[]> {
     const { network, signal } = visitor();
-    const { authors, guestsMax } = this.#bounds();
-    if (!authors.includes(author)) throw new CellError("NOT_FOUND", "it does not relay for this author");
-    const neighbours = [...this.#guests.values()].filter((one) => one.network === network);
-    if (this.#guests.size >= guestsMax || neighbours.length >= ADDRESS_GUESTS_MAX) {
-      throw new CellError("RESOURCE_EXHAUSTED", "it has no room for another host");
-    }
+    if (!this.#bounds().authors.includes(author)) throw new CellError("NOT_FOUND", "it does not relay for this author");
+    const key = provedKey(claimedKey, seatRequest(this.ownKey(), author), signature);
+    const isListed = this.guestsOf.includes(author);
     let id: string;
     do id = crypto.randomUUID().slice(0, 8); while (this.#guests.has(id));
-    const guest: Guest = { author, network, arrivals: new Set(), changed: new Notifier() };
+    const guest: Guest = { id, author, network, key, arrivals: new Set(), changed: new Notifier() };
     this.#guests.set(id, guest);
-    this.onGuest();
+    this.#unseat();
+    if (!this.#guests.has(id)) throw new CellError("RESOURCE_EXHAUSTED", "it has no room for another host");
+    if (!isListed) this.onAuthor();
     try {
       while (this.#guests.has(id) && !signal.aborted) {
         const seen = guest.changed.count;
@@ -112,7 +122,7 @@ export class Relay {
       }
     } finally {
       this.#guests.delete(id);
-      this.onGuest();
+      this.#leftAtMs.set(author, performance.now());
     }
   }
 

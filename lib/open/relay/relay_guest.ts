@@ -3,7 +3,8 @@ import { pipeline } from "node:stream/promises";
 import { CellError, formatPublicKey, MINUTE, Notifier, SECOND, shuffle } from "../../base/mod.ts";
 import { bytePipe } from "../../net/tls/mod.ts";
 import type { RpcClient } from "../../rpc/mod.ts";
-import { type Arrival, portClient, RELAY } from "../../service/open_port/mod.ts";
+import { type Arrival, networkOfHost, portClient, RELAY } from "../../service/open_port/mod.ts";
+import { seatRequest } from "./seats.ts";
 
 /** The number of relays that a guest keeps, so that one may fail, or withhold its callers. */
 const SEATS_MAX = 3;
@@ -21,6 +22,8 @@ const DIAL_BACK_MS_MAX = 10 * SECOND;
 /** The port to which a guest passes its callers. */
 export interface OwnPort {
   readonly key: string;
+  /** Signs with the private half of `key`. */
+  sign(bytes: Uint8Array): Uint8Array;
   /** Where this process reaches the port. */
   readonly local: { readonly host: string; readonly port: number };
   /** The number that strangers dial, which the router may have changed. */
@@ -94,8 +97,10 @@ export class RelayGuest {
   /** Has a relay dial this machine back, and takes or leaves a seat there. */
   async #visit(address: string): Promise<"through" | "missed"> {
     const { signal } = this.#closed;
+    let relayKey = "";
     const client = await portClient(address, RELAY, signal, (key) => {
-      if (formatPublicKey(key) === this.own.key) throw new CellError("INVALID_ARGUMENT", "it is this machine");
+      relayKey = formatPublicKey(key);
+      if (relayKey === this.own.key) throw new CellError("INVALID_ARGUMENT", "it is this machine");
     });
     let attended: Promise<void> | undefined;
     try {
@@ -104,9 +109,11 @@ export class RelayGuest {
         this.#seats.get(address)?.leave.abort();
         return "through";
       }
-      if (this.#seats.has(address) || this.#seats.size >= SEATS_MAX) return "missed";
+      // One machine could otherwise announce three ports, and withhold all callers.
+      const isSeatedThere = this.#seats.keys().some((other) => networkOfHost(other) === networkOfHost(address));
+      if (isSeatedThere || this.#seats.size >= SEATS_MAX) return "missed";
       const answered = Promise.withResolvers<void>();
-      attended = this.#attend(address, client, answered.resolve);
+      attended = this.#attend(address, relayKey, client, answered.resolve);
       await answered.promise;
       return "missed";
     } finally {
@@ -115,14 +122,15 @@ export class RelayGuest {
   }
 
   /** Holds a seat, and resolves when it and its connections have ended. `onAnswer` is called once the relay has decided. */
-  async #attend(address: string, client: RpcClient, onAnswer: () => void): Promise<void> {
+  async #attend(address: string, relayKey: string, client: RpcClient, onAnswer: () => void): Promise<void> {
     const seat = { leave: new AbortController(), isConfirmed: false };
     const signal = AbortSignal.any([seat.leave.signal, this.#closed.signal]);
     const pipes = new Set<Promise<void>>();
     const late = setTimeout(() => seat.leave.abort(), DIAL_BACK_MS_MAX);
+    const request = [this.author, this.own.key, this.own.sign(seatRequest(relayKey, this.author))];
     this.#seats.set(address, seat);
     try {
-      for await (const arrivals of client.stream("attend", [this.author], { signal }) as AsyncIterable<Arrival[]>) {
+      for await (const arrivals of client.stream("attend", request, { signal }) as AsyncIterable<Arrival[]>) {
         clearTimeout(late);
         seat.isConfirmed = true;
         onAnswer();

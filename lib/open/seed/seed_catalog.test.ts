@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { DAY } from "../../base/mod.ts";
 import { eachInHome, rejection } from "../../base/testing/mod.ts";
 import { markOpen, offerPackage, storeSource } from "../../package/mod.ts";
 import { writePackage } from "../../package/store/write_package.ts";
@@ -116,4 +117,20 @@ test("the list of used services has each once, is bounded, and takes no path", (
   for (let number = 0; number <= USED_MAX; number++) noteUsed(alice.authority, `service-${number}`);
   expect(usedServices()).toHaveLength(USED_MAX);
   expect(() => noteUsed(alice.authority, "../x")).toThrow();
+});
+
+test("a catalog knows the vouched hosts of an author whom it does not serve, without those that were taken back", async () => {
+  const vouch = (host: TestAuthor, until: number) => ({
+    service: "exchange",
+    host: host.authority,
+    until: new Date(until).toISOString(),
+  });
+  const [kept, dropped] = [TestAuthor.named("kept"), TestAuthor.named("dropped")];
+  const tomorrow = Date.now() + DAY;
+  const author = alice.release("exchange", { open }).vouch(vouch(kept, tomorrow)).vouch(vouch(dropped, tomorrow))
+    .vouch(vouch(dropped, 0));
+  await storeHistory(author.history);
+  const catalog = new SeedCatalog(() => {});
+  catalog.update([]);
+  expect(catalog.vouchedHosts()).toEqual(new Map([[alice.authority, [kept.authority]]]));
 });

@@ -3,6 +3,7 @@ import { CellError, logFailure } from "../../base/mod.ts";
 import { sha256OfFile } from "../../host/sys/mod.ts";
 import { isOpenPackage, storedSourceFile } from "../../package/mod.ts";
 import {
+  latestVouchesOf,
   ownAuthor,
   type PublicKey,
   type PublishedRelease,
@@ -21,6 +22,8 @@ interface AuthorFacts {
   readonly head: string;
   /** The open releases, withdrawn ones included, oldest first. */
   readonly open: readonly PublishedRelease[];
+  /** The latest vouch for each host of each open service. */
+  readonly vouches: readonly { readonly host: PublicKey; readonly until: string }[];
 }
 
 /** Decides which histories, packages and sources this machine serves to strangers, and serves them. */
@@ -51,6 +54,16 @@ export class SeedCatalog {
   /** The packages that are served. */
   get packages(): string[] {
     return [...new Set(this.#releases.map((release) => release.package))].filter(isOpenPackage);
+  }
+
+  /** The hosts for which each author with a stored history vouches now, whether or not that history is served. */
+  vouchedHosts(): Map<PublicKey, PublicKey[]> {
+    return new Map(
+      this.#facts.entries().map(([authority, { vouches }]) => [
+        authority,
+        vouches.filter(({ until }) => Date.parse(until) > Date.now()).map(({ host }) => host),
+      ]),
+    );
   }
 
   /** Reads the histories that have changed, and chooses the releases of `wanted` and of this machine's own author. */
@@ -105,7 +118,7 @@ export class SeedCatalog {
     const before = this.#facts.get(authority);
     if (before?.stamp === stamp) return;
     // One damaged file must not end the seeding of the other authors.
-    const facts = logFailure(this.log, "warn", () => factsOf(authority)) ?? { head: "", open: [] };
+    const facts = logFailure(this.log, "warn", () => factsOf(authority)) ?? { head: "", open: [], vouches: [] };
     this.#facts.set(authority, { stamp, ...facts });
   }
 }
@@ -114,5 +127,7 @@ function factsOf(authority: PublicKey): Omit<AuthorFacts, "stamp"> {
   const history = storedHistory(authority);
   const releases = history ? [...releasesByService(history).values()].flat() : [];
   const open = releases.filter((release) => release.open !== undefined);
-  return { head: history?.lines.at(-1)?.hash ?? "", open };
+  const services = [...new Set(open.map(({ service }) => service))];
+  const vouches = services.flatMap((service) => [...latestVouchesOf(history!, service).values()]);
+  return { head: history?.lines.at(-1)?.hash ?? "", open, vouches };
 }

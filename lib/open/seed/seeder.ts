@@ -1,6 +1,14 @@
 import { ANYONE, MINUTE, Notifier, orElse, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 import { isOpenPackage, packageManifest } from "../../package/mod.ts";
-import { authorPeers, ownAuthor, type PublicKey, type PublishedRelease, registrySettings } from "../../registry/mod.ts";
+import {
+  authorityOf,
+  authorPeers,
+  ownAuthor,
+  type PublicKey,
+  type PublishedRelease,
+  registrySettings,
+} from "../../registry/mod.ts";
+import { readPortStatus } from "../../service/open_port/mod.ts";
 import { askEverybody, askSeeds, fetchOpenRelease } from "./follow_author.ts";
 import { SeedCatalog } from "./seed_catalog.ts";
 import { USED_MAX, type UsedService, usedServices } from "./used_services.ts";
@@ -82,7 +90,9 @@ export class Seeder {
 
   /** Asks about the one author who has waited longest, which bounds the lookups however many authors there are. */
   async #askNext(): Promise<void> {
-    const authors = new Set([...this.#wanted.map(({ authority }) => authority), ...this.#catalog.authors]);
+    // A relay needs the vouches to keep seats for the author's hosts.
+    const relayed = readPortStatus()?.guestsOf.map(authorityOf) ?? [];
+    const authors = new Set([...this.#wanted.map(({ authority }) => authority), ...this.#catalog.authors, ...relayed]);
     for (const authority of this.#asked.keys()) if (!authors.has(authority)) this.#asked.delete(authority);
     const askedOf = (one: PublicKey) => this.#asked.get(one) ?? { seedsAtMs: -Infinity, everybodyAtMs: -Infinity };
     const nowMs = performance.now();

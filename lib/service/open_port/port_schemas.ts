@@ -16,6 +16,7 @@ const text: Type = { kind: "string", maxLength: 128 };
 const arrival: Type = { kind: "object", properties: { ticket: { type: text }, network: { type: text } } };
 const port: Type = { kind: "integer", format: "u16", minimum: 1, maximum: PORT_MAX };
 const author = { name: "author", type: text };
+const signature: Type = { kind: "bytes", maxLength: 64 };
 const piece: Type = { kind: "bytes", maxLength: 256 * KIB };
 /** The signature of an agent's `relay`, which `relayedPipe` calls. */
 const relay = {
@@ -36,7 +37,11 @@ export const RELAY_SCHEMA: Schema = finishSchema({
   name: RELAY,
   methods: {
     dialBack: { params: [{ name: "port", type: port }], result: text },
-    attend: { params: [author], result: { kind: "array", items: arrival, maxItems: 256 }, resultStream: true },
+    attend: {
+      params: [author, { name: "key", type: text }, { name: "signature", type: signature }],
+      result: { kind: "array", items: arrival, maxItems: 256 },
+      resultStream: true,
+    },
     guests: {
       params: [author],
       result: { kind: "array", items: { kind: "string", pattern: "^[0-9a-f]{8}$" }, maxItems: 256 },

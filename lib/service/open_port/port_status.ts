@@ -14,7 +14,7 @@ export interface PortStatus {
   readonly address: string;
   /** The offers, as `ed25519:KEY/SERVICE`. */
   readonly names: readonly string[];
-  /** The authors for whose hosts this machine relays now. */
+  /** The authors for whose hosts this machine relays, or did a moment ago. */
   readonly guestsOf: readonly string[];
   /** By author. An entry appears after the first search for relays. */
   readonly reach: { readonly [authority: string]: Reach };
