@@ -1,5 +1,7 @@
 /** Ports on loopback as relay and guests. A guest names a closed port as its own, as if a router were in the way. */
 import { expect, test } from "bun:test";
+import { once } from "node:events";
+import { type AddressInfo, connect as connectTcp, createServer, type Socket } from "node:net";
 import { until } from "../../../test/harness/until.ts";
 import { formatPublicKey, HOUR, KIB, MIB, SECOND } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
@@ -7,7 +9,7 @@ import { createKeyPair, type KeyPair, signRaw } from "../../net/identity/mod.ts"
 import { TestAuthor } from "../../registry/core/testing/test_author.ts";
 import { storeHistory } from "../../registry/authors/mod.ts";
 import { ADDRESS_DOWNLOADS_MAX } from "../../registry/mod.ts";
-import { createClient, type RpcClient } from "../../rpc/mod.ts";
+import { createClient, currentCall, type RpcClient } from "../../rpc/mod.ts";
 import { OpenDirectory } from "../../service/federation/mod.ts";
 import { dialPort, guestsAt, networkOfHost, portClient, RELAY, SEED } from "../../service/open_port/mod.ts";
 import { schemaOf, serveHandlers, TestHome, type TestMethods } from "../../service/testing/mod.ts";
@@ -17,8 +19,12 @@ import { HostPort } from "./host_port.ts";
 const ALICE = TestAuthor.named("alice").release("exchange", { open: { anyHost: false } });
 const AUTHOR = ALICE.authority;
 const NAME = `${AUTHOR}/exchange`;
+const HANGS = "hangs";
 const METHODS: TestMethods = {
-  echo: { fn: (text: unknown) => text, method: { params: [{ name: "text", type: { kind: "string" } }] } },
+  echo: {
+    fn: (text: unknown) => text === HANGS ? once(currentCall()!.signal, "abort").then(() => text) : text,
+    method: { params: [{ name: "text", type: { kind: "string" } }] },
+  },
 };
 const BOUNDS: Relaying = { authors: [AUTHOR], vouched: new Map(), guestsMax: 32, bytesPerSecond: 100 * MIB };
 const NEVER = new AbortController().signal;
@@ -30,6 +36,22 @@ async function openPort(home: TestHome) {
   const address = `127.0.0.1:${await port.listen(pair, "127.0.0.1", 0)}`;
   home.defer(() => port.close());
   return { port, address, pair, changes, key: formatPublicKey(pair.publicKey) };
+}
+
+/** A port on loopback that passes each connection to `accept`. */
+async function tcpPort(home: TestHome, accept: (socket: Socket) => void) {
+  const sockets: Socket[] = [];
+  const server = createServer((socket) => {
+    sockets.push(socket.on("error", () => {}));
+    accept(socket);
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const cut = (): void => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+  home.defer(cut);
+  return { port: (server.address() as AddressInfo).port, cut };
 }
 
 /** A relay, and a host that has asked it for a seat. */
@@ -174,6 +196,42 @@ test("guests that come and go do not change what a relay announces", async () =>
   expect([relay.changes.count, relay.port.relay.guestsOf]).toEqual([1, [AUTHOR]]);
   relay.port.relay.allow(undefined);
   expect(relay.port.relay.guestsOf).toEqual([]);
+});
+
+test("a host gets a seat at a relay that strangers keep too busy to dial back", async () => {
+  await using home = new TestHome();
+  const { relay, seek } = await stage(home);
+  const silent = await tcpPort(home, () => {});
+  const stranger = await portClient(relay.address, RELAY, NEVER);
+  let isPressing = true;
+  let refusals = 0;
+  const pressing = Array.from({ length: 20 }, async () => {
+    while (isPressing) await stranger.call("dialBack", [silent.port]);
+  }).map((dials) => dials.catch(() => refusals++));
+  await until(() => refusals > 0, "the relay to be busy");
+  const guest = await seek();
+  isPressing = false;
+  silent.cut();
+  await Promise.all(pressing);
+  await stranger.close();
+  expect(guest.relays).toEqual([relay.address]);
+});
+
+test("a call in flight fails as soon as the relay loses its guest", async () => {
+  await using home = new TestHome();
+  const { relay, announced, seek, connect } = await stage(home);
+  const cable = await tcpPort(home, (socket) => {
+    const onward = connectTcp(relay.port.local).on("error", () => {});
+    socket.once("close", () => onward.destroy()).pipe(onward).pipe(socket);
+  });
+  announced[1] = `127.0.0.1:${cable.port}`;
+  await seek();
+  const client = await connect();
+  const call = rejection(client.call("echo", [HANGS]));
+  await client.call("echo", ["a"]);
+  cable.cut();
+  expect((await call).code).toBe("UNAVAILABLE");
+  expect(await guestsAt(relay.address, AUTHOR)).toEqual([]);
 });
 
 test("one address has 32 relayed connections, and gets a closed one back", async () => {

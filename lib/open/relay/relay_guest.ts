@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import { pipeline } from "node:stream/promises";
-import { CellError, formatPublicKey, MINUTE, Notifier, SECOND, shuffle } from "../../base/mod.ts";
+import { CellError, formatPublicKey, MINUTE, Notifier, SECOND, shuffle, toCellError } from "../../base/mod.ts";
 import { bytePipe } from "../../net/tls/mod.ts";
 import type { RpcClient } from "../../rpc/mod.ts";
 import { type Arrival, networkOfHost, portClient, RELAY } from "../../service/open_port/mod.ts";
@@ -104,7 +104,11 @@ export class RelayGuest {
     });
     let attended: Promise<void> | undefined;
     try {
-      const shown = await client.call("dialBack", [this.own.outsidePort()], { signal, timeoutMs: DIAL_BACK_MS_MAX });
+      const shown = await client.call("dialBack", [this.own.outsidePort()], { signal, timeoutMs: DIAL_BACK_MS_MAX })
+        .catch((error: unknown) => {
+          // Strangers can use up a relay's dials, and must not lock out a machine that nobody reaches.
+          if (toCellError(error).code !== "RESOURCE_EXHAUSTED" || this.own.isReached()) throw error;
+        });
       if (shown === this.own.key) {
         this.#seats.get(address)?.leave.abort();
         return "through";
