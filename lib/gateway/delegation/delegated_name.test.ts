@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { LEAVE_ANSWERS_MS } from "../../base/mod.ts";
+import { DAY, LEAVE_ANSWERS_MS } from "../../base/mod.ts";
 import type { GatewayReport, PublicZone } from "../../service/agent_api/mod.ts";
 import { DelegatedName } from "./delegated_name.ts";
 import { DELEGATED_NAME, PUBLIC_ADDRESSES } from "./records.ts";
@@ -140,4 +140,15 @@ test("a statement with the longest addresses and a long problem fits a record", 
   one.addresses = [..."12"].flatMap((end) => [`203.100.113.20${end}`, `2001:0db8${":ffff".repeat(5)}:fff${end}`]);
   one.zone({ ...READY, nameServer: { ...READY.nameServer!, problem: 'ü"\n'.repeat(500) } });
   expect(records.get(`${PUBLIC_ADDRESSES.name} one`)!.length).toBeWithin(300, 513);
+});
+
+test("no record of a stolen node keeps the user from setting the name again", () => {
+  for (const number of [Number.MAX_SAFE_INTEGER, 999 * 365 * DAY]) {
+    const { one, records } = new World();
+    records.set(`${DELEGATED_NAME.name} two`, Buffer.from(JSON.stringify({ number, name: null })));
+    one.zone();
+    records.delete(`${DELEGATED_NAME.name} two`);
+    one.delegated.set(NAME);
+    expect(one.zone()?.name).toBe(NAME);
+  }
 });

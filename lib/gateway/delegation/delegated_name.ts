@@ -1,4 +1,4 @@
-import { CellError, compareText, LEAVE_ANSWERS_MS, tolerating } from "../../base/mod.ts";
+import { CellError, compareText, DAY, LEAVE_ANSWERS_MS, tolerating } from "../../base/mod.ts";
 import type { ExtensionType, MemberNode } from "../../fleet/mod.ts";
 import type { Delegation, GatewayReport, NameServerNode, PublicZone } from "../../service/agent_api/mod.ts";
 import {
@@ -16,8 +16,13 @@ const KEY = "zone";
 const WITHDRAWN = new Uint8Array();
 /** Keeps a statement within the room of a payload. */
 const PROBLEM_LENGTH_MAX = 160;
+/**
+ * How far a version's number may be ahead of this node's clock. Nothing could replace the highest number, and all nodes
+ * would repeat it, even after the removal of the stolen node that wrote it.
+ */
+const AHEAD_MS_MAX = 1000 * 365 * DAY;
 
-type Node = Pick<MemberNode, "id" | "name" | "isLive" | "isSuspect" | "startedAtMs">;
+type Node = Pick<MemberNode, "id" | "name" | "isLive" | "startedAtMs"> & { readonly isSuspect: boolean };
 
 /** The parts of the fleet's view that the delegated name needs. */
 interface View {
@@ -81,7 +86,7 @@ export class DelegatedName {
   set(name: string | null): void {
     if (name !== null) assertDelegable(name);
     const view = this.options.view()!;
-    const before = newestVersion(view);
+    const before = newestVersion(view, this.options.wallMs());
     if ((before?.name ?? null) === name) return;
     if (name !== null && before?.name) {
       const advice = `A cluster has one such name. First run: cell domains delegate ${before.name} --remove`;
@@ -124,7 +129,7 @@ export class DelegatedName {
   review(): void {
     const view = this.options.view();
     if (view !== undefined) {
-      const version = newestVersion(view);
+      const version = newestVersion(view, this.options.wallMs());
       const name = this.#name = version?.name ?? undefined;
       if (version === undefined) return;
       const statement = name === undefined ? undefined : this.#ownStatement(view);
@@ -193,8 +198,9 @@ function isReady({ gateway, loaded, nameServer }: GatewayReport): boolean {
   return loaded !== "" && gateway?.httpsPort !== null && nameServer?.isLeaving !== true;
 }
 
-function newestVersion({ extensions }: View): NameVersion | undefined {
+function newestVersion({ extensions }: View, nowMs: number): NameVersion | undefined {
   return extensions.read(DELEGATED_NAME).flatMap(({ body }) => readNameVersion(body.payload) ?? [])
+    .filter(({ number }) => number <= nowMs + AHEAD_MS_MAX)
     .sort((one, other) => other.number - one.number || compareText(one.name ?? "", other.name ?? ""))[0];
 }
 
