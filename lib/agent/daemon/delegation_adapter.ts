@@ -33,7 +33,7 @@ export class DelegationAdapter implements DelegationApi {
     this.#delegated = new DelegatedName({
       view: () => fleet.ended.aborted ? undefined : fleet.view,
       nodes() {
-        // The fleet's members keep a suspicion that gossip has dropped, which would keep a healthy node out.
+        // The fleet's members do not follow suspicions, so those come from gossip.
         const silent = (cluster.network?.remoteNodes.instances("gateway") ?? []).filter(({ isSilent }) => isSilent);
         return fleet.nodes().map((node) => ({ ...node, isSuspect: silent.some(({ nodeId }) => nodeId === node.id) }));
       },

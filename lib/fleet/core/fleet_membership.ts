@@ -24,8 +24,8 @@ export interface FleetMember {
   readonly isUnmeasured?: boolean | undefined;
 }
 
-/** A member together with its spec. */
-export interface MemberNode extends FleetMember, Candidate {
+/** A member together with its spec. It lacks `isSuspect`, because a suspicion alone does not renew the membership. */
+export interface MemberNode extends Omit<FleetMember, "isSuspect">, Candidate {
   /** The node's published spec. Undefined until its record has arrived. */
   readonly spec: NodeSpec | undefined;
   /** The node's labels, including the built-in labels. */
