@@ -8,7 +8,7 @@ import type { TcpPorts } from "./tcp_ports.ts";
 
 const LOAD_MS_MAX = 5 * SECOND;
 /** How long a request for an unknown challenge waits for the agent. */
-const CHALLENGE_WAIT_MS = 3 * SECOND;
+export const CHALLENGE_WAIT_MS = 3 * SECOND;
 
 /** The certificates and challenges that the agent has for this gateway. While no agent answers, the last ones stay. */
 export class CertificateFeed {
@@ -64,22 +64,6 @@ export class CertificateFeed {
       feed.state.certificates?.challenges.find((answer) => answer.startsWith(`${token}.`));
     if (find() === undefined) await feed.confirm(0, CHALLENGE_WAIT_MS);
     return find();
-  }
-
-  /**
-   * The TXT values of the open DNS-01 challenges. While the agent restarts or catches up, they may lack that of another
-   * node's order. The answer then waits, so that the authority's resolver asks the next name server.
-   */
-  async dnsChallenges(): Promise<readonly string[]> {
-    const { view: { feed }, stopping } = this.gateway;
-    const askedAtMs = performance.now();
-    const values = (): string[] | undefined => feed.state.certificates?.dnsChallenges;
-    const isCurrent = (): boolean => (feed.state.answersMs ?? -Infinity) > askedAtMs && values() !== undefined;
-    await Promise.all([
-      feed.confirm(0, CHALLENGE_WAIT_MS),
-      holdsWithin(CHALLENGE_WAIT_MS, isCurrent, { changed: feed.changed, signal: stopping }),
-    ]);
-    return values() ?? [];
   }
 
   async #keepLoading(): Promise<void> {

@@ -2,6 +2,7 @@ import type { Gateway } from "../context/mod.ts";
 import type { SiteServing } from "../http/mod.ts";
 import { PublicPort } from "../port/mod.ts";
 import { CertificateFeed } from "./certificate_feed.ts";
+import { challengeTexts } from "./challenge_texts.ts";
 import { NameServer } from "./name_server.ts";
 import { PublicRequests } from "./public_requests.ts";
 import { TcpPorts } from "./tcp_ports.ts";
@@ -21,7 +22,8 @@ export async function servePublic(gateway: Gateway, serving: SiteServing): Promi
   });
   await gateway.listeners.open("public_http", (address) => PublicPort.open(address, requests.http));
   await tcp.start();
-  const nameServer = gateway.listeners.nameServer = new NameServer(gateway, () => feed.dnsChallenges());
+  const textsOf = challengeTexts(gateway.view.feed, gateway.stopping);
+  const nameServer = gateway.listeners.nameServer = new NameServer(gateway, textsOf);
   nameServer.start();
   await feed.reportListeners();
   return tcp;
