@@ -50,3 +50,7 @@ test("the only public node says that nothing could replace it, and names a node 
   expect(textsOf({ self: VPS, nodes: [VPS] })[0]).toMatch(/^public-node-irreplaceable .*cell backup --to PLACE$/);
   expect(textsOf({ self: VPS, nodes: [VPS, ATTIC] })[0]).toEndWith("cell members promote attic");
 });
+
+test("a recovery key does not replace a node that is the whole cluster", () => {
+  expect(textsOf({ self: VPS, nodes: [VPS], authorities: [VPS.id, null] })[0]).toStartWith("public-node-irreplaceable");
+});

@@ -27,7 +27,9 @@ export function publicNodeFindings(facts: LossFacts): KnownFinding[] {
   const publicNodes = nodes.filter(isPublicNode);
   if (!publicNodes.some(({ isLive }) => isLive)) return lossFindings(facts, publicNodes);
   const isAlone = publicNodes.length === 1 && publicNodes[0]!.id === self.id;
-  const isOnlyAuthority = authorities.length > 0 && authorities.every((id) => id === self.id);
+  // A recovery key needs another node, through which the new one joins.
+  const usable = authorities.filter((id) => id !== null || nodes.length > 1);
+  const isOnlyAuthority = usable.length > 0 && usable.every((id) => id === self.id);
   if (!isAlone || !isOnlyAuthority || place !== undefined) return [];
   const other = nodes.find(({ id, isLive }) => isLive && id !== self.id);
   const text = `${self.name} is the only public node and the only authority, and has no backup, so nothing could ` +
