@@ -44,7 +44,11 @@ export class DomainsAdapter implements DomainsApi {
   #spares: SpareCopies | undefined;
 
   constructor(private readonly options: DomainsAdapterOptions) {
-    this.replacement = new ReplacementAdapter({ ...options, publicRecords: () => this.#node?.records });
+    this.replacement = new ReplacementAdapter({
+      ...options,
+      publicRecords: () => this.#node?.records,
+      isPublic: () => this.#node?.isPublic === true || hasPublicGateway(options.local, options.settings),
+    });
     options.cluster.answer({
       certificateVersions: (caller) => {
         const { exchange } = this.#public();

@@ -17,6 +17,8 @@ export interface ReplacementAdapterOptions {
   readonly fleet: Fleet;
   /** The certificate records, once a public gateway has loaded them. */
   publicRecords(): RecordStore | undefined;
+  /** Whether this node's gateway is public, or is set to be. */
+  isPublic(): boolean;
   log(line: string): void;
 }
 
@@ -38,7 +40,13 @@ export class ReplacementAdapter implements SpareCopiesOptions {
         const { answerSpares } = await import("../../gateway/certificates/mod.ts");
         return await answerSpares(await this.#records(), records, wanted);
       },
+      dropSpareCertificates: () => this.#dropUnlessPublic(),
     });
+    options.cluster.beforeDeparture = () => this.#prepareDeparture();
+  }
+
+  log(line: string): void {
+    this.options.log(line);
   }
 
   /** The findings about the cluster's public nodes. `place` is that of the cluster's backup. */
@@ -93,6 +101,27 @@ export class ReplacementAdapter implements SpareCopiesOptions {
     if (local.supervisor.deployed.get("gateway") || network.remoteNodes.hasInstance("gateway")) return false;
     const hosts = local.sites.owners().sites().flatMap((site) => site.hosts);
     return !hosts.every(isLocalName) && hasCertificateFiles();
+  }
+
+  /**
+   * A node that is out of its cluster would keep the sites' private keys, and hand them to its next cluster. If no other
+   * node is public, the records may be this node's own, and stay.
+   */
+  #prepareDeparture(): AsyncDisposable | undefined {
+    const { fleet } = this.options;
+    const self = fleet.view?.self;
+    const areSpares = self !== undefined &&
+      fleet.nodes().some((node) => node.id !== self.id && isPublicNode(node) && obeys(self, node) && obeys(node, self));
+    return areSpares ? { [Symbol.asyncDispose]: async () => void await this.#dropUnlessPublic() } : undefined;
+  }
+
+  async #dropUnlessPublic(): Promise<boolean> {
+    if (!hasCertificateFiles()) return true;
+    const { dropSpares } = await import("../../gateway/certificates/mod.ts");
+    const records = await this.#records();
+    if (this.options.isPublic()) return false;
+    await dropSpares(records);
+    return true;
   }
 
   /** Both stores use the same files, so a keeper that becomes public has the certificates at once. */

@@ -140,6 +140,23 @@ test("a machine joins, leaves and comes back; what is remembered is of the clust
   await until(async () => (await one.names()).join() === "one alive,two alive", "it to be back");
 });
 
+test("a departure is prepared while the network is on, and finished when it is off", async () => {
+  const one = node("one");
+  const two = node("two");
+  const online: boolean[] = [];
+  const note = (): void => void online.push(two.cluster.network !== undefined);
+  two.cluster.beforeDeparture = () => (note(), { [Symbol.asyncDispose]: () => Promise.try(note) });
+  await two.cluster.join((await one.cluster.createToken({})).token, undefined);
+  await two.cluster.leave();
+  await two.cluster.leave();
+  expect(online).toEqual([true, false]);
+  await two.cluster.join(undefined, undefined);
+  await bothAlive(one, two);
+  await remove(one, "two");
+  await until(() => online.length === 4, "two to hear of its removal");
+  expect(online).toEqual([true, false, true, false]);
+});
+
 test("a node says where it is, and which services its cluster has by their names alone", async () => {
   const one = node("one");
   const two = node("two");

@@ -64,6 +64,8 @@ export class Cluster {
   readonly overview: ClusterOverview;
   /** Runs before this node admits another node or joins a cluster. See `AdmissionContext.beforeJoin`. */
   beforeJoin: (() => Promise<Disposable>) | undefined;
+  /** Runs before this node leaves its cluster, or follows its removal. The result is disposed of when the node is out. */
+  beforeDeparture: (() => AsyncDisposable | undefined) | undefined;
   /** Notified whenever something changes that callers follow: members, instances, the network. */
   readonly #changes = new ChangeNotifier();
   readonly #file: ClusterFile;
@@ -279,6 +281,7 @@ export class Cluster {
       // Persist the departure first, or a crash after the goodbye would make the node rejoin by itself.
       const { network, departure } = this.#file.memory;
       this.#file.update({ network: false, departure: network ? "left" : departure });
+      await using _departing = network ? this.beforeDeparture?.() : undefined;
       this.#failure = undefined;
       this.#retryTimer.stop();
       await this.#turnOff("goodbye");
@@ -476,6 +479,7 @@ export class Cluster {
       await this.#queue.run(async () => {
         // This node may have joined another cluster while this operation waited in the queue.
         if (this.#network !== network) return;
+        await using _departing = this.beforeDeparture?.();
         await this.#turnOff("silently");
         this.#tellOrLog(false);
         this.#file.update({ network: false, departure: "removed", gossipKeys: "", contacts: [] });

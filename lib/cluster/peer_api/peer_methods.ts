@@ -353,6 +353,15 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 5 * SECOND,
   },
+  /** Deletes this node's certificate records. Returns false if it keeps them, because it is public. */
+  dropSpareCertificates: {
+    since: "0.5.0",
+    from: "manager",
+    params: [],
+    result: boolean,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
 
   /** Merges the caller's state of `cell notify`, and returns this node's. Both are JSON, and contain the URLs. */
   exchangeNotify: {

@@ -38,6 +38,7 @@ export { RecordStore } from "./record_store.ts";
 export { sealedFiles } from "./sealed_files.ts";
 export {
   answerSpares,
+  dropSpares,
   forgetExpired,
   SpareCopies,
   type SpareCopiesOptions,

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError, DAY, MINUTE, SECOND } from "../../base/mod.ts";
 import { readCertificate } from "./certificate.ts";
 import { RecordStore } from "./record_store.ts";
-import { answerSpares, forgetExpired, SpareCopies, type SparePeer, spareVersions } from "./spare_copies.ts";
+import { answerSpares, dropSpares, forgetExpired, SpareCopies, type SparePeer, spareVersions } from "./spare_copies.ts";
 import { issue } from "./testing/test_issuer.ts";
 
 const HOST = "shop.example.com";
@@ -13,13 +13,15 @@ const CERTIFICATE = readCertificate(HOST, await issue(HOST));
 class Boards {
   nowMs = Date.now();
   hasRecoveryKey = false;
+  isDiskFull = false;
   silent: string[] = [];
   readonly stores = new Map<string, RecordStore>();
 
   constructor(public traits: Record<string, Partial<SparePeer>>) {}
 
   storeOf(id: string): RecordStore {
-    const files = { readAll: () => [], write: () => Promise.resolve(), remove: () => {} };
+    const write = (): Promise<void> => this.isDiskFull ? Promise.reject(new Error("no space")) : Promise.resolve();
+    const files = { readAll: () => [], write, remove: () => {} };
     return this.stores.getOrInsertComputed(id, () => new RecordStore(files, () => {}, () => this.nowMs));
   }
 
@@ -29,6 +31,7 @@ class Boards {
       hasRecoveryKey: () => this.hasRecoveryKey,
       wallMs: () => this.nowMs,
       steadyMs: () => this.nowMs,
+      log: () => {},
     });
   }
 
@@ -49,6 +52,7 @@ class Boards {
       if (this.silent.includes(id)) throw new CellError("UNAVAILABLE", "no answer");
       return {
         spareCertificateVersions: () => Promise.resolve(spareVersions(this.storeOf(id), this.nowMs)),
+        dropSpareCertificates: () => dropSpares(this.storeOf(id)).then(() => true),
         exchangeSpareCertificates: (records, wanted) => answerSpares(this.storeOf(id), records, wanted),
       };
     };
@@ -123,4 +127,34 @@ test("the keepers are named if none of them has a copy", async () => {
   boards.silent = ["b"];
   expect((await boards.startVps()).findings().map(({ text }) => text))
     .toEqual(["no node keeps a spare copy of the certificates: a needs Cell 0.5.0; b fails: no answer"]);
+});
+
+test("a former keeper drops its copies, but only after a present one has them", async () => {
+  const boards = Object.assign(new Boards({ a: {}, b: {}, c: {} }), { hasRecoveryKey: true });
+  const spares = await boards.startVps();
+  boards.traits["c"] = { isAuthority: true };
+  boards.silent = ["c"];
+  boards.nowMs += MINUTE;
+  await spares.work();
+  expect(boards.keepers).toEqual(["a", "b"]);
+  boards.silent = [];
+  boards.nowMs += MINUTE;
+  await spares.work();
+  expect(boards.keepers).toEqual(["c"]);
+});
+
+test("a demoted authority drops its copies when it returns, after a new public node has stored them", async () => {
+  const boards = new Boards({ a: { isAuthority: true } });
+  await boards.startVps();
+  boards.traits["a"] = { isLive: false };
+  const spares = boards.publicNode("new");
+  await spares.work();
+  boards.traits["a"] = {};
+  boards.isDiskFull = true;
+  await spares.work();
+  expect(boards.keepers).toEqual(["a"]);
+  boards.isDiskFull = false;
+  await boards.storeOf("new").flush();
+  await spares.work();
+  expect([boards.keepers, boards.storeOf("new").get("issued", HOST, CA)?.value]).toEqual([[], CERTIFICATE]);
 });

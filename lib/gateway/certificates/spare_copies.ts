@@ -3,9 +3,10 @@
  *
  * Few nodes keep them, because they have private keys: the authorities that are not public, through which a new node joins
  * anyway. If only a recovery key could admit that node, two other nodes keep them. Without either, no node can join, and
- * only the backup has them. A public node asks every node once, since the choice may have changed since the loss.
+ * only the backup has them. A public node asks every node once, because the choice may have changed since the loss.
+ * Once a keeper has the copies, the public node tells all other nodes to delete theirs.
  */
-import { mapConcurrent, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, mapConcurrent, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { CERTIFICATE_BATCH_MAX, type PeerApi } from "../../cluster/peer_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { Certificate } from "./certificate.ts";
@@ -30,7 +31,7 @@ export interface SparePeer {
   readonly isLaptop: boolean;
   /** Why no records may pass between it and this node, as a phrase that follows its name. */
   readonly obstacle: string | undefined;
-  agent(): Pick<PeerApi, "spareCertificateVersions" | "exchangeSpareCertificates">;
+  agent(): Pick<PeerApi, "spareCertificateVersions" | "exchangeSpareCertificates" | "dropSpareCertificates">;
 }
 
 /** The dependencies of `SpareCopies`. */
@@ -39,6 +40,7 @@ export interface SpareCopiesOptions {
   hasRecoveryKey(): boolean;
   wallMs(): number;
   steadyMs(): number;
+  log(line: string): void;
 }
 
 /** The progress with one peer. */
@@ -49,6 +51,8 @@ interface Contact {
   revision: number;
   dueAtMs: number;
   error: string | undefined;
+  /** When the peer may be told to delete its copies, if it is no keeper; infinite while it has none. */
+  dropAtMs: number;
 }
 
 /** The public node's side: fetches the spare copies that exist, and keeps those of the keepers current. */
@@ -76,6 +80,9 @@ export class SpareCopies {
       this.#next = undefined;
       const keepers = new Set(this.#keepers().map(({ id }) => id));
       await mapConcurrent(this.#reachable(), PEERS_AT_ONCE, (peer) => this.#exchangeIfDue(peer, keepers.has(peer.id)));
+      if (!this.#areSafe(keepers)) return;
+      const others = this.#reachable().filter(({ id }) => !keepers.has(id));
+      await mapConcurrent(others, PEERS_AT_ONCE, (peer) => this.#dropIfDue(peer));
     });
   }
 
@@ -107,7 +114,31 @@ export class SpareCopies {
 
   #contactWith({ id }: SparePeer): Contact {
     const firstAtMs = this.options.steadyMs();
-    return this.#contacts.getOrInsert(id, { firstAtMs, hasFetched: false, revision: -1, dueAtMs: 0, error: undefined });
+    const fresh = { firstAtMs, hasFetched: false, revision: -1, dueAtMs: 0, error: undefined, dropAtMs: Infinity };
+    return this.#contacts.getOrInsert(id, fresh);
+  }
+
+  /** Whether this node's disk has all its records, and one of the keepers too if there are any. */
+  #areSafe(keepers: ReadonlySet<string>): boolean {
+    const isCurrent = (id: string): boolean => {
+      const contact = this.#contacts.get(id);
+      return contact?.revision === this.store.revision && contact.error === undefined;
+    };
+    return this.store.diskError === undefined && (keepers.size === 0 || keepers.values().some(isCurrent));
+  }
+
+  async #dropIfDue(peer: SparePeer): Promise<void> {
+    const contact = this.#contactWith(peer);
+    if (!contact.hasFetched || this.options.steadyMs() < contact.dropAtMs) return;
+    // If the peer becomes a keeper again, it gets the copies at once.
+    contact.revision = -1;
+    try {
+      await peer.agent().dropSpareCertificates();
+      contact.dropAtMs = Infinity;
+    } catch (error) {
+      contact.dropAtMs = this.options.steadyMs() + CHECK_MS;
+      this.options.log(`warn: ${peer.name} still has spare copies of the certificates: ${toCellError(error).message}`);
+    }
   }
 
   async #exchangeIfDue(peer: SparePeer, isKeeper: boolean): Promise<void> {
@@ -123,6 +154,7 @@ export class SpareCopies {
       const wanted = contact.hasFetched ? [] : theirs.filter((one) => store.lacks(one)).map(({ key }) => key);
       const offered = [...isKeeper ? store.byKey.values() : []]
         .filter((one) => isWorthKeeping(one, wallMs()) && one.version > (versions.get(one.key) ?? "")).map(textOf);
+      if (theirs.length + offered.length > 0) contact.dropAtMs = 0;
       while (wanted.length + offered.length > 0) {
         const [records, keys] = [offered.splice(0, CERTIFICATE_BATCH_MAX), wanted.splice(0, CERTIFICATE_BATCH_MAX)];
         await store.merge(await peer.agent().exchangeSpareCertificates(records, keys));
@@ -143,6 +175,14 @@ export function spareVersions(store: RecordStore, nowMs: number): Pick<RecordTex
 /** Deletes a keeper's expired certificates, which would fill its store. A public node forgets its own. */
 export function forgetExpired(store: RecordStore, nowMs: number): void {
   for (const record of store.all("issued")) if (!isWorthKeeping(record, nowMs)) store.forget(record.key);
+}
+
+/** Deletes all records of a node that is not public. Throws FAILED_PRECONDITION if a file stays. */
+export async function dropSpares(store: RecordStore): Promise<void> {
+  for (const key of [...store.byKey.keys()]) store.forget(key);
+  await store.flush();
+  if (store.diskError === undefined) return;
+  throw new CellError("FAILED_PRECONDITION", `deleting the spare copies of certificates: ${store.diskError}`);
 }
 
 /** See `PeerApi.exchangeSpareCertificates`. */
