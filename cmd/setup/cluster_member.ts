@@ -5,7 +5,6 @@ import {
   isPrivateAddress,
   MINUTE,
   MS,
-  NOT_REACHABLE,
   SECOND,
   toCellError,
 } from "../../lib/base/mod.ts";
@@ -13,10 +12,12 @@ import { joinWarnings } from "../../lib/deploy/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
+import { delegationOf } from "../domains/delegate.ts";
 import { absentPublicNodes } from "../domains/public_nodes.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
 import { shareConnection, THIS_MACHINE } from "../remote/ssh.ts";
+import { replacementSteps } from "./replacement_steps.ts";
 import { AS_AGENT } from "./host_facts.ts";
 import type { HostShell } from "./host_shell.ts";
 import { openJoinTunnel, TUNNEL_ADDRESS } from "./join_tunnel.ts";
@@ -108,10 +109,8 @@ export async function connectToMember(
     async stepsLeft(newHost) {
       const lost = await absentPublicNodes(agent);
       const remote = newHost === THIS_MACHINE ? "" : ` --remote ${newHost}`;
-      return lost.flatMap((node) => [
-        `The public node ${node} is ${NOT_REACHABLE}. If it is gone for good, point its DNS records at this machine.`,
-        `Then take over what waits for it: cell data takeover ${node}${remote}`,
-      ]);
+      const delegation = lost.length === 0 ? null : await delegationOf(agent);
+      return replacementSteps(lost, delegation?.name, remote);
     },
     async contact(shell) {
       const { nodeId, node, addresses, nodePort }: ClusterStatus = JSON.parse(await statusJsonOf(shell));
