@@ -86,7 +86,8 @@ export function assertOwnWaiting(artifacts: Pick<FleetArtifacts, "waitingAuthors
 
 /**
  * Throws PERMISSION_DENIED if a package claims a part of somebody else's host. A longer path or a more exact name would
- * take its requests, with their cookies, and a wildcard's certificate would be valid for it. A host that the person's services already have stays theirs.
+ * take its requests, with their cookies, and a wildcard would get a certificate that is valid for that host. A host that
+ * the person's services already have stays theirs.
  */
 export function assertOwnHosts(
   person: Pick<Person, "owns">,
