@@ -26,7 +26,7 @@ type Node = Pick<MemberNode, "id" | "name" | "isLive" | "startedAtMs"> & { reado
 
 /** The parts of the fleet's view that the delegated name needs. */
 interface View {
-  readonly self: Node & { readonly spec: { readonly isDrained: boolean } | undefined };
+  readonly self: Omit<Node, "isSuspect"> & { readonly spec: { readonly isDrained: boolean } | undefined };
   readonly isListening: boolean;
   readonly extensions: {
     read(type: ExtensionType): { writer: string; body: { payload: Uint8Array } }[];
