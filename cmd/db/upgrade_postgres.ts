@@ -45,7 +45,7 @@ interface Journal {
   readonly users: readonly string[];
 }
 
-/** What the deployed image and its volumes show. */
+/** The facts from the deployed image and its volumes. */
 interface Found {
   readonly major: number;
   readonly folder: string;

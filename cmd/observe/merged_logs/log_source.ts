@@ -61,7 +61,7 @@ export function agentSource(node: string, agent: AgentClient, signal?: AbortSign
   };
 }
 
-/** What a reader learns besides the lines. */
+/** The facts that a reader gets besides the lines. */
 export interface Listeners {
   readonly kept?: KeptLogs;
   /** Called whenever the node shows that it still searches. */

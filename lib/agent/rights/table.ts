@@ -180,7 +180,7 @@ const TABLE: Table = {
   deleteStageData: { ...DEPLOY_ONE, notes: () => "its data was deleted" },
   // All applications share a stage's name.
   dropStageSecrets: ADMIN_CHANGE,
-  // Whoever deploys into a stage has to know whether it is private.
+  // A deploy into a stage has to know whether the stage is private.
   stageTerms: { ...DEPLOY, ...ANY, shows: (all, { grant }) => all.filter(({ app }) => coversStage(grant, app.split("/")[1])) },
   setStageTerms: {
     ...DEPLOY,

@@ -18,7 +18,7 @@ export async function confirmIfHarmful(
   if (lines.length > 0) await confirm(lines.map((line) => `${line}.`).join("\n"));
 }
 
-/** What a rollback opens or leaves behind, as far as its preview tells. */
+/** The risks of a rollback, as far as its preview tells: anything that it opens or leaves behind. */
 export function rollbackHarms(preview: DeployPreview): string[] {
   return rollbackOpenings(preview).concat(leftDatabase(preview) ?? []);
 }

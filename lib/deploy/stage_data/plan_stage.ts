@@ -12,7 +12,7 @@ const UNFINISHED_MS = 10 * MINUTE;
 /** The time that a node has to list a stage's folders. */
 const ANSWER_MS_MAX = 1 * MINUTE;
 
-/** What a deploy knows of its stage before the build. */
+/** The facts about a deploy's stage that are known before the build. */
 export interface StageFacts {
   readonly name: string;
   /** APP/STAGE */

@@ -20,7 +20,7 @@ export interface TraceScope {
   readonly request: string | undefined;
 }
 
-/** What a page searches for. */
+/** The search that a page asks for. */
 export interface PageSearch extends LogFilter {
   /** Omits later lines. In epoch milliseconds. */
   readonly untilMs: number | undefined;

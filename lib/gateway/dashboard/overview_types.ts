@@ -26,7 +26,7 @@ export interface ClusterFinding extends Finding {
    * node has reported the finding as a sentence.
    */
   headline?: string;
-  /** What to do, with commands in backticks. */
+  /** The advice, with commands in backticks. */
   advice?: string | undefined;
   /** Set if the service has replicas, and all the missing ones are starting. */
   isStarting?: true;

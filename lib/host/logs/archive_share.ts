@@ -26,7 +26,7 @@ export interface StoredPiece {
   readonly archivedMs: number;
 }
 
-/** What a piece of this size counts for. */
+/** The bytes that a piece of this size counts for. */
 export function countedBytes(sizeBytes: number): number {
   return Math.max(PIECE_BYTES_MIN, sizeBytes);
 }

@@ -11,7 +11,7 @@ const ESCAPE = 0x1b;
 const COLORS = String.raw`(?:\x1b(?:\(B|\[K|\[[\d;:]*m))*`;
 const STREAM_NAMES = "stdout stderr system native";
 
-/** What a line has to contain. A line's colours are no part of its text. */
+/** The conditions on a line. A line's colours are no part of its text. */
 export interface LineConditions {
   /** This exact text. */
   readonly grep?: string;

@@ -191,7 +191,7 @@ export class LogArchiver {
     }
     const bytesOf = (some: readonly { sizeBytes: number }[]): number =>
       sum(some.map(({ sizeBytes }) => countedBytes(sizeBytes)));
-    // What was written beyond the last limit must not raise the next, or the archive would grow on a disk without room.
+    // Bytes written beyond the last limit must not raise the next, or the archive would grow on a disk without room.
     // Nor must the room that pruning has made there lower it, or the archive would shrink to nothing.
     const roomBytes = this.#wasTight ? this.#roomBytes : Math.min(0, this.#roomBytes);
     const disk = diskSpace(this.#folder);

@@ -43,7 +43,7 @@ export interface LogBeginning {
   isCut: boolean;
 }
 
-/** What a search knows when it has ended. */
+/** The outcome of a search that has ended. */
 export interface SearchEnd {
   /** Whether it has stopped at a limit, so that older lines may match. */
   hasMore: boolean;

@@ -165,7 +165,8 @@ function problemOf(
   if (vouchedCount === 0) return unvouchedProblem(history, service);
   if (value !== undefined && value.length > 0) return undefined;
   if (error !== undefined) return `looking for its hosts: ${error.message}`;
-  return 'no host has announced it. It needs allow = ["*@*"], and a host with a dht in the same network. See: cell dht stats';
+  return "no host has announced it. After a restart of a host, seed or relay, try again in a minute. Otherwise it needs " +
+    'allow = ["*@*"], and a host with a dht in the same network. See: cell dht stats';
 }
 
 /** Doubts the key only if everybody who could know it has answered. */

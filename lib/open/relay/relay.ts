@@ -16,7 +16,7 @@ const BURST_MS = 1 * SECOND;
 /** How long `guestsOf` names an author whose last guest has left. A stranger could otherwise flood the DHT by coming and going. */
 const LINGER_MS = 1 * MINUTE;
 
-/** What the owner lets a relay do. */
+/** The bounds that the owner sets for a relay. */
 export interface Relaying extends Seating {
   /** For all connections and both directions together. Above zero. */
   readonly bytesPerSecond: number;

@@ -4,7 +4,7 @@ import { verifyRaw } from "../../net/identity/mod.ts";
 /** The maximum number of guests at one address. */
 export const ADDRESS_GUESTS_MAX = 8;
 
-/** What decides whether a guest keeps its seat. */
+/** The facts that decide whether a guest keeps its seat. */
 export interface Seat {
   readonly author: string;
   readonly network: string;

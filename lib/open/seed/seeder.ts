@@ -26,7 +26,7 @@ const SPECIES_MAX = 4;
 /** The maximum number of remembered downloads, and of remembered warnings. */
 const REMEMBERED_MAX = 4 * SPECIES_MAX * USED_MAX;
 
-/** What a seeder asks of this machine's open port. */
+/** The seeder's request to this machine's open port. */
 export interface Seeding {
   /** The services that have had an open release, and are wanted or this machine's own. */
   readonly seeded: readonly UsedService[];

@@ -22,7 +22,7 @@ export interface Delegation {
   isAwaited: boolean;
 }
 
-/** What a public gateway answers for the delegated name. */
+/** The zone that a public gateway serves for the delegated name. */
 export interface PublicZone {
   name: string;
   /** The host names of the NS records. */

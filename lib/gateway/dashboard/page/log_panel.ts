@@ -19,7 +19,7 @@ const TRACE_MARGIN_MS = 1000;
 /** The service name of the agents' own logs. */
 export const NUCLEUS = "nucleus";
 
-/** What the card has read for its present controls. */
+/** The lines that the card has read for its present controls. */
 interface Reading {
   lines: Line[];
   /** The time up to which lines are left out, and can be loaded; null if none are. */
