@@ -1,10 +1,21 @@
+/**
+ * Seeds, open releases and vouches.
+ *
+ * @network Building the binaries of older releases downloads their packages.
+ * @not in CI
+ */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { authorPath, parseHistory, vouchedHostsOf } from "../../lib/registry/core/mod.ts";
 import { testKey } from "../../lib/registry/core/testing/test_author.ts";
 import { type ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.ts";
-import { RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "../release/fixtures/released_binary.ts";
+import {
+  BUILD_MS_MAX,
+  RELEASED_COMMITS,
+  releasedBinary,
+  whyNoReleasedBinary,
+} from "../release/fixtures/released_binary.ts";
 import { type Published, writeService } from "./publish_service_fixture.ts";
 
 const HOST = testKey("host").publicKey;
@@ -104,6 +115,7 @@ test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)(
       expect(await node.call<number>("exchange", "price")).toBe(43);
     }
   },
+  BUILD_MS_MAX,
 );
 
 test("two signers publish an open release in one round, and vouch with a proposal", async () => {
