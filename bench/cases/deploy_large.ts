@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
+import { SETTLED_AGE_MS } from "../../lib/package/mod.ts";
 import { type Case, condaProgram, type Measurement } from "../harness/mod.ts";
 import { KeptCluster } from "./fleet/cluster_fixture.ts";
 import { readOwnCosts } from "./read_process_costs.ts";
@@ -26,7 +27,8 @@ export const deployLarge: Case = {
     const source = join(resources.temporaryDirectory(), "large");
     const copies = resources.temporaryDirectory();
     writeProgram(source);
-    const cluster = await KeptCluster.start(context, 2);
+    // A build does not remember files that were written a moment ago, and a project's libraries are older than that.
+    const [cluster] = await Promise.all([KeptCluster.start(context, 2), Bun.sleep(SETTLED_AGE_MS)]);
     const homes = [...cluster.homes.values()];
     const pids = await Promise.all(homes.map((home) => home.agentPid()));
     const deploy = (): Run => run([binary, "deploy", source, "--keep", "2"], { CELL_HOME: cluster.first.home });

@@ -55,6 +55,7 @@
  * - The archive of logs: the version is in each file's name (`host/logs/archive_files.ts`).
  * - The node: history, metric totals, the DHT's files, the image store, link records, bundles, lendings, dropped hosts,
  *   and the authors of hosted services.
+ * - The hashes of sources: the version is in their folder's name (`package/store/known_hashes.ts`).
  * - Projects and the registry: schemas, the macro lock, records, sources and vouches.
  */
 export { migrateHome } from "./migrate_home.ts";

@@ -50,6 +50,9 @@
  * and an older Cell opens it. Only the sandbox keeps a program from writing through a link, because an owner can change
  * a file's mode and root ignores it. So a package gets copies before its code runs without one (`store/unshare_files.ts`).
  *
+ * **A build hashes only the sources that have changed** (`store/known_hashes.ts`). It knows the others by their size,
+ * times and inode. It still hashes the stored files that it shares, since no later step could repair them from the source.
+ *
  * **An agent hashes a package at most once in a deploy.** Later steps only look for touched files
  * (`store/recent_checks.ts`), or for nothing if it `isLargeAndFresh`. Each worker hashes all files before it starts.
  * One exception to hashing a shared file follows from that: a node that fetches a large package of a service hashes

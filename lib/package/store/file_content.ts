@@ -1,14 +1,23 @@
 /** The content of a file that is being packed. Most stays on disk, because a package may not fit into memory. */
 import { closeSync, openSync, readSync, statSync } from "node:fs";
-import { KIB } from "../../base/mod.ts";
+import { KIB, SECOND } from "../../base/mod.ts";
 
 const CHUNK_BYTES = 64 * KIB;
+/** After this time, a further change gives a file other times. The coarsest file system, FAT, counts in steps of 2 s. */
+export const SETTLED_AGE_MS: number = 3 * SECOND;
 
 /** A file of the user's project. */
 export interface SourceFile {
   readonly path: string;
   /** Its size in bytes when it was listed. */
   readonly length: number;
+  /** Whether its owner could execute it when it was listed. */
+  readonly isExecutable?: boolean;
+  /**
+   * A fingerprint of its path, inode, size and times when it was listed. No program can set the change time, so an
+   * equal stamp means equal content. Undefined if the file was so new that a change in the same instant could keep its times.
+   */
+  readonly stamp?: string | undefined;
 }
 
 /** Bytes, or the file that has them. */
@@ -20,7 +29,13 @@ let spareHasher: Bun.CryptoHasher | undefined;
 
 /** Describes a file without reading it. */
 export function sourceFile(path: string): SourceFile {
-  return { path, length: statSync(path).size };
+  // The clock is read first, so that a pause of this process cannot make a new file look settled.
+  const settledBeforeMs = Date.now() - SETTLED_AGE_MS;
+  const { dev, ino, size, mode, mtimeMs, ctimeMs } = statSync(path);
+  const stamp = Math.max(mtimeMs, ctimeMs) < settledBeforeMs
+    ? Bun.hash(`${dev} ${ino} ${size} ${mtimeMs} ${ctimeMs} ${path}`).toString(36)
+    : undefined;
+  return { path, length: size, isExecutable: (mode & 0o100) !== 0, stamp };
 }
 
 /** Reads the content in chunks. A chunk is valid only until the next one is read. */

@@ -4,7 +4,15 @@ export { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 export { derivePackage } from "./derive_package.ts";
 export { atOnce, inTurns } from "./disk_steps.ts";
 export { latestPackage } from "./earlier_packages.ts";
-export { chunksOf, type FileContent, hashing, headOf, type SourceFile, sourceFile } from "./file_content.ts";
+export {
+  chunksOf,
+  type FileContent,
+  hashing,
+  headOf,
+  SETTLED_AGE_MS,
+  type SourceFile,
+  sourceFile,
+} from "./file_content.ts";
 export { nativeExcerpt } from "./native_excerpt.ts";
 export {
   completePackage,

@@ -14,6 +14,7 @@ import { conditionsOfPackage } from "../config/mod.ts";
 import { atOnce } from "./disk_steps.ts";
 import { EarlierPackages } from "./earlier_packages.ts";
 import { type FileContent, hashing } from "./file_content.ts";
+import { KnownHashes } from "./known_hashes.ts";
 import { MANY_FILES, packagePath } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
 
@@ -79,12 +80,15 @@ function withHashes(
   manifest: Omit<PackageManifest, "files">,
   files: ReadonlyMap<string, FileContent>,
 ): PackageManifest {
-  const hashes = files.entries().map(([name, content]) => [name, atOnce(hashing(content))]);
+  const known = new KnownHashes(manifest.service);
+  const hashes = Object.fromEntries(files.entries().map(([name, content]) => [name, known.of(content)]));
+  // The files of parts lie in stored packages, and would push the service's sources out of the cache.
+  if (manifest.parts === undefined) known.save();
   const bytes = bytesOf(files);
   // The limits apply to each part. A package with parts already has the `largeBytes` of its largest one.
   const isLarge = manifest.parts === undefined &&
     (bytes > SMALL_PACKAGE.bytesMax || files.size > SMALL_PACKAGE.filesMax);
-  return { ...manifest, ...isLarge && { largeBytes: bytes }, files: Object.fromEntries(hashes) };
+  return { ...manifest, ...isLarge && { largeBytes: bytes }, files: hashes };
 }
 
 function bytesOf(files: ReadonlyMap<string, FileContent>): number {

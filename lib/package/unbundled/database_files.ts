@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { CellError, MIB } from "../../base/mod.ts";
 import { isInstalled } from "../bundler/mod.ts";
 import { DATABASE_NAME, hasSqliteHeader, isInWalMode, JOURNAL_MODE_OFFSET } from "../format/mod.ts";
-import { type FileContent, sourceFile } from "../store/mod.ts";
+import { type FileContent, type SourceFile, sourceFile } from "../store/mod.ts";
 
 /** A larger database is read in chunks like any other file, so that memory does not grow with it. */
 const SNAPSHOT_BYTES_MAX = 16 * MIB;
@@ -71,8 +71,9 @@ export function consistentCopy(path: string): FileContent {
 }
 
 /** The content of a file that stays read-only in its package. A database gets the commits of its `-wal`. */
-export function readOnlyContent(path: string): FileContent {
-  if (isInstalled(path) || !hasSqliteHeader(path)) return sourceFile(path);
+export function readOnlyContent(file: SourceFile): FileContent {
+  const { path } = file;
+  if (isInstalled(path) || !hasSqliteHeader(path)) return file;
   const copy = consistentCopy(path);
   if (DATABASE_NAME.test(path) || !isInWalMode(path)) return copy;
   // A node finds the databases that need a `-wal` by their names. Any other has to leave WAL mode to be readable.

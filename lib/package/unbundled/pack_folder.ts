@@ -93,7 +93,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   const contents = new Map(
     [...content.files].sort().map((
       file,
-    ) => [file, seeded.includes(file) ? consistentCopy(file) : readOnlyContent(file)]),
+    ) => [file, seeded.includes(file) ? consistentCopy(file) : readOnlyContent(content.describe(file))]),
   );
   const platforms = program === undefined ? [] : platformsOf(nativeExcerpt(sourceFile(program)));
   const inner = [...content.files, ...content.links.keys()].filter((path) =>
@@ -104,7 +104,9 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     folder: nameOf(folder),
     options: {},
     links: Object.fromEntries([...content.links].map(([link, target]) => [nameOf(link), layout.nameOf(target)!])),
-    executables: [...contents.keys()].filter((file) => file === program || statSync(file).mode & 0o100).map(nameOf),
+    executables: [...contents.keys()].filter((file) => file === program || content.describe(file).isExecutable).map(
+      nameOf,
+    ),
     native: platforms.length === 0 ? {} : { [command![0]!]: platforms },
     shown: Object.fromEntries(shown.map((name) => [name, nameOf(join(folder, name))])),
     writable: Object.fromEntries(

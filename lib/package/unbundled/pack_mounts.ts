@@ -59,7 +59,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
   const nameOf = (path: string): string => layout.nameOf(path)!;
   const paths = [...content.files].sort();
-  const packed = new Map(paths.map((path) => [nameOf(path), readOnlyContent(path)]));
+  const packed = new Map(paths.map((path) => [nameOf(path), readOnlyContent(content.describe(path))]));
   const bytes = packed.values().reduce((sum, { length }) => sum + length, 0);
   return {
     files: packed,
@@ -70,7 +70,7 @@ export function packMounts(folder: string, config: ServiceConfig, imagePaths: re
       folder: nameOf(folder),
       options: {},
       links: Object.fromEntries([...content.links].map((ends) => ends.map(nameOf))),
-      executables: paths.filter((path) => statSync(path).mode & 0o100).map(nameOf),
+      executables: paths.filter((path) => content.describe(path).isExecutable).map(nameOf),
       native: {},
       shown: {},
       ...sources.length > 0 && { modes: unusualModes(content, folder, sources) },

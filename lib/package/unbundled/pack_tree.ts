@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, counted, formatSize } from "../../base/mod.ts";
 import { isInstalled } from "../bundler/mod.ts";
@@ -52,10 +52,10 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   const layout = new TreeLayout(needed.content, needed.entry, hasFolder ? [configFile(request.configFolder)] : []);
   const nameOf = (path: string): string =>
     declared.has(path) ? join(SEEDS_FOLDER, relative(request.configFolder, path)) : layout.nameOf(path)!;
-  const contents = new Map([...needed.content.files].sort().map((file) => [file, sourceFile(file)]));
+  const contents = new Map([...needed.content.files].sort().map((file) => [file, needed.content.describe(file)]));
   const links = [...needed.content.links].filter(([, target]) => layout.nameOf(target) !== undefined);
-  const isProgram = ([file, content]: [string, SourceFile]): boolean =>
-    (statSync(file).mode & 0o100) !== 0 && (headOf(content, 2) === "#!" || platformsOfFile(content).length > 0);
+  const isProgram = ([, content]: [string, SourceFile]): boolean =>
+    content.isExecutable === true && (headOf(content, 2) === "#!" || platformsOfFile(content).length > 0);
   const tree: TreeManifest = {
     entry: nameOf(needed.entry),
     ...hasFolder && { folder: nameOf(request.configFolder) },
@@ -69,7 +69,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
     files: new Map(
       contents.keys().map((file) => [
         nameOf(file),
-        declared.has(file) && isDatabase(file) ? consistentCopy(file) : readOnlyContent(file),
+        declared.has(file) && isDatabase(file) ? consistentCopy(file) : readOnlyContent(needed.content.describe(file)),
       ]),
     ),
     services: [...needed.services],

@@ -3,6 +3,7 @@ import { dirname, join, relative } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { commonFolder, isInstalled } from "../bundler/mod.ts";
 import { LINKED_FOLDER, PROJECT_FOLDER } from "../format/mod.ts";
+import { type SourceFile, sourceFile } from "../store/mod.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 
 /** The files and symbolic links that an unbundled package will contain, by their paths on this machine. */
@@ -12,12 +13,18 @@ export class TreeContent {
   /** The target of each symbolic link. */
   readonly links = new Map<string, string>();
   readonly #realPaths = new Map<string, string>([["/", "/"]]);
+  readonly #described = new Map<string, SourceFile>();
 
   /** Adds a file and the links on the way to it; returns its real path. */
   add(path: string): string {
     const real = this.follow(path);
     this.files.add(real);
     return real;
+  }
+
+  /** Describes a file as it was at the first call, so that all steps of a build share one system call for it. */
+  describe(file: string): SourceFile {
+    return this.#described.getOrInsertComputed(file, sourceFile);
   }
 
   /** Whether a path resolves to one of the tree's files, or to a folder that contains one. */

@@ -10,8 +10,9 @@ const NAMES_LISTED_MAX = 6;
 const PART = /^.*?node_modules\/(?:(?:@[^/]+|\.pnpm)\/)?[^/]+|^.*?site-packages\/[^/]+|^(?:\.\.\/)*[^/]+/s;
 
 /** Throws RESOURCE_EXHAUSTED, naming the largest parts, if the files exceed the limits of a package. */
-export function assertSize({ files }: TreeContent, folder: string): void {
-  const bytes = files.values().reduce((sum, file) => sum + statSync(file).size, 0);
+export function assertSize(content: TreeContent, folder: string): void {
+  const { files } = content;
+  const bytes = files.values().reduce((sum, file) => sum + content.describe(file).length, 0);
   if (bytes <= PACKAGE_BYTES_MAX && files.size < PACKAGE_FILES_MAX) return;
   throw new CellError(
     "RESOURCE_EXHAUSTED",
