@@ -133,4 +133,4 @@ test("two processes that build at once get the same package, and leave no wrong 
   );
   const sha256 = await program.expectPacked("two");
   expect(printed).toEqual([`${sha256}\n`, `${sha256}\n`]);
-}, 2 * MINUTE);
+});
