@@ -5,7 +5,10 @@ import { dataPolicy, type PolicyKeys } from "../../package/data_policy/mod.ts";
 export const NO_STORE = "";
 /** Why a copy from an older image of the disk may not own the data. */
 export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
-/** The record keeps this many failovers. They share one disk block with the spans of `recorded_spans.ts`. */
+/**
+ * The record keeps this many failovers. They share one disk block with the spans of `recorded_spans.ts`. A copy that
+ * returns after more failovers does not learn that an earlier one was unconfirmed.
+ */
 const FAILOVERS_MAX = 3;
 /** Begins `Failover.copy` if the failover is unconfirmed. A further field would change the method that old nodes call. */
 const UNCONFIRMED_MARK = "?";

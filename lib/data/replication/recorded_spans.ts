@@ -6,7 +6,10 @@
 import type { OwnerRecord, Position, Span } from "./owner_record.ts";
 import { SPANS_MAX } from "./sent_log.ts";
 
-/** So many epochs let a reservation fit into the one block that an owner keeps for a full disk. */
+/**
+ * So many epochs let a reservation fit into the one block that an owner keeps for a full disk. A follower that was away
+ * for more epochs can miss that the data has lost its writes.
+ */
 const EPOCHS_MAX = 29;
 
 /** Returns the record's spans with the finished epochs of an owner's log, and with the `current` one. */

@@ -1,5 +1,6 @@
 /**
  * Clients for microcontrollers: one header in freestanding C99, which calls the gateway over the caller's callbacks.
+ * It stays at C99, because the compilers of microcontrollers' vendors lag behind the standard.
  *
  * **Every value has a fixed size**, so there is no heap, and a result stays valid when the buffer is used again. As in
  * the other C client, one encoder and one decoder follow tables; a method adds only its tables to the flash.
