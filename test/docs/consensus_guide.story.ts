@@ -45,7 +45,7 @@ test("what the guide shows is what is printed", async () => {
   expect(await machine.cell(["run", machine.write("script.ts", script)])).toMatchObject({ exit: 0, stdout: "blue\n" });
 
   const rules = [...section(GUIDE, "Access").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
-  expect(rules).toHaveLength(5);
+  expect(rules).toHaveLength(4);
   expect((await machine.bash(rules[0]!.replace("caller=cell", "caller=cel"))).stderr).toContain("caller=cell");
   for (const line of rules) expect(await machine.bash(line), line).toMatchObject({ exit: 0 });
   expect((await machine.cell(["kv", "get", "color"])).stdout).toBe("red\n");
