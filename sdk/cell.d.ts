@@ -72,7 +72,7 @@ declare module "cell" {
      */
     timeoutMs?: number;
     /**
-     * The maximum number of concurrent calls. Further calls are queued.
+     * The maximum number of concurrent calls; further ones wait.
      * @default Infinity
      */
     maxConcurrency?: number;
@@ -266,7 +266,7 @@ declare module "cell" {
   /** The receipt for an event that is on disk. */
   export interface Published {
     readonly id: string;
-    /** The number of handlers that will get the event. With 0 the event is not stored. */
+    /** How many handlers will get the event. With 0 it is not stored. */
     readonly handlers: number;
   }
 
@@ -327,7 +327,7 @@ declare module "cell" {
 
   /** The event that a handler was called for. */
   export interface EventContext {
-    /** The event's id, which is the same in every attempt. Use it to detect a repeated delivery. */
+    /** The event's id, which is the same in every attempt, and so detects a repeated delivery. */
     readonly id: string;
     /** The number of this delivery attempt, starting at 1. */
     readonly attempt: number;
@@ -366,11 +366,11 @@ declare module "cell" {
        * user or as root.
        */
       readonly service: string | undefined;
-      /** The calling process; undefined for a caller on another node. */
+      /** The calling process, if it is on this machine. */
       readonly pid: number | undefined;
-      /** The caller's user id; undefined for a caller on another node. */
+      /** The caller's user id, if it is on this machine. */
       readonly uid: number | undefined;
-      /** The id of the calling node; undefined for callers on this machine. */
+      /** The id of the calling node, if it is another one. */
       readonly node: string | undefined;
     };
     /** W3C trace context (`traceparent`) of this call; nested calls continue it. */
@@ -393,15 +393,12 @@ declare module "cell" {
     /**
      * The transport of the calls.
      *
-     * - "auto": to an instance on this machine a connection begins on a Unix socket and moves into shared memory after its
-     *   first calls. It stays on the socket where that does not work: between two users, say, or where there is no memory
-     *   left for it. To an instance on another node it is QUIC or TLS over TCP, whichever is faster there, and TLS through
-     *   the agent of that node where the instance cannot be reached directly. Instances that are near are preferred.
-     * - "uds": the connection stays on the socket; instances on other nodes are not called.
-     * - "shm": calls use shared memory from the first call on; instances on other nodes are not called. Where that does not
-     *   work, connecting fails with FAILED_PRECONDITION, and the error says why.
-     * - "quic", "tls": calls go over the network, by one of the two, even to an instance on this machine. Where this node has
-     *   no network, connecting fails with FAILED_PRECONDITION.
+     * - "auto": on this machine, a Unix socket and then shared memory where that works. To another node, the faster of
+     *   QUIC and TLS, through that node's agent if necessary.
+     * - "uds", "shm": only the socket, or only shared memory. Instances on other nodes are not called.
+     * - "quic", "tls": over the network, even to an instance on this machine.
+     *
+     * If the chosen one does not work, connecting fails with FAILED_PRECONDITION, and the error says why.
      *
      * @default the environment variable CELL_TRANSPORT, else "auto"
      */
@@ -428,11 +425,11 @@ declare module "cell" {
       | "consistent-hash";
     /** For "consistent-hash": the parameter or field that is a call's key, such as "user.id". @default the first argument */
     key?: string;
-    /** The maximum number of attempts of a call, from 1 (no retries) to 3. @default 3 */
+    /** The most attempts of a call, from 1 (no retries) to 3. @default 3 */
     attempts?: number;
-    /** Whether a slow call of an idempotent method is also sent to a second instance. @default true */
+    /** Whether a slow idempotent call also goes to a second instance. @default true */
     hedge?: boolean;
-    /** The priority of calls that do not inherit one from the current call. @default "medium" */
+    /** The priority of calls that inherit none. @default "medium" */
     priority?: Priority;
     /** How many instances this client connects to. @default 16; 256 for round-robin, random and weighted */
     subset?: number;
@@ -490,9 +487,9 @@ declare module "cell" {
     priority?: Priority;
     /** For the strategy "consistent-hash": the call's key, in place of the one in its arguments. */
     key?: string;
-    /** The maximum number of attempts of a call, from 1 (no retries) to 3. */
+    /** The most attempts of a call, from 1 (no retries) to 3. */
     attempts?: number;
-    /** False keeps this call from being sent to a second instance when it is slow. */
+    /** With false, a slow call goes to no second instance. */
     hedge?: boolean;
   }
 
@@ -500,24 +497,18 @@ declare module "cell" {
   export interface Client {
     readonly service: string;
     /**
-     * The current transport: a Unix socket, shared memory, QUIC or TLS to other nodes, TLS through the agent of a node
-     * ("relay"), or "mixed" while the connections to several instances differ. It changes while the client is used; undefined while there is no connection.
+     * The current transport, which can change; undefined without a connection. "relay" is TLS through a node's agent, and
+     * "mixed" means that the connections to several instances differ.
      */
     readonly transport: "uds" | "shm" | "quic" | "tls" | "relay" | "mixed" | undefined;
     /** Calls a method that takes and returns single values. */
     call<T = unknown>(method: string, args?: readonly unknown[], options?: CallOptions): Promise<T>;
     /**
-     * Calls a method that takes and returns single values, and blocks until the answer arrives. In a hot loop
-     * it saves a promise for every call. It needs a connection in shared memory, so connect with
-     * `transport: "shm"`; without one it throws FAILED_PRECONDITION, which says why, and calls nothing.
+     * Like `call`, but blocks until the answer arrives, which saves a promise in a hot loop. It throws FAILED_PRECONDITION
+     * unless the connection is in shared memory, so connect with `transport: "shm"`.
      *
-     * Until the answer arrives, this process does nothing else. No timer fires, no other call goes on,
-     * the process answers no calls, and one core is busy with waiting. A method that calls back into this
-     * process cannot be called like this: both would wait until the deadline, which applies as for `call`. The caller
-     * notices the death of the other process within about a millisecond.
-     *
-     * The call is never retried. Where `call` would retry on another instance or after a restart, `callSync` throws. After
-     * such an error, use `call`, which connects again.
+     * Meanwhile this process does nothing else, and keeps one core busy. A method that calls back into it would wait until
+     * the deadline. The call is never retried: after an error use `call`, which connects again.
      */
     callSync<T = unknown>(method: string, args?: readonly unknown[], options?: { timeoutMs?: number }): T;
     /** Calls a method that returns a stream. */

@@ -20,7 +20,7 @@ export const KEY_PAGES: { readonly [path: string]: Page } = {
     file: "cell.toml",
     keys: { ...CELL_KEYS, ...APP_KEYS },
     introduction:
-      "`cell.toml` stands beside a service's source, in any letter case. An option of the command line wins over its key. " +
+      "`cell.toml` stands beside a service's source, in any letter case. An option is one of `cell deploy`, and wins over its key. " +
       "[deploying.md](../operating/deploying.md#celltoml) has an example, and says which settings a later deploy keeps.",
     tables: {
       app: "This table makes the folder an [application](../operating/applications.md). Such a file has no `[cell]`.",
@@ -45,9 +45,11 @@ export const KEY_PAGES: { readonly [path: string]: Page } = {
       "`node.toml` stands in the [home](home.md) of a node, in any letter case. `cell init` or the first `cell up` writes it, " +
       "and `cell restart nucleus` reads it again.",
     tables: {
+      node: "The options are those of `cell init`.",
       network: "How the node listens to the others and finds them: [network.md](../cluster/network.md).",
       gateway:
-        "With this table the agent keeps a [gateway](../operating/gateway.md) running. A port alone means loopback.",
+        "With this table the agent keeps a [gateway](../operating/gateway.md) running. A port alone means loopback. " +
+        "The options are those of `cell gateway`.",
       registry: "What the node accepts from the [registry](../cluster/registry-trust.md). A change needs no restart.",
     },
   },
@@ -65,13 +67,23 @@ export function keysPage({ file, keys, introduction, tables }: Page): string[] {
 }
 
 function entryOf(row: Key): string {
-  const facts = {
-    Value: row.type.expected.replace(/\{.*\}|\[.*\]|\(\) => number|"[^"]*"/g, "`$&`"),
-    Default: row.isRequired ? "none; the table needs this key" : row.unset ?? writtenDefault(row),
-    Option: row.option && `\`cell ${row.option.replace(/ <.*/, "")}\``,
-  };
-  const list = Object.entries(facts).filter(([, fact]) => fact).map(([name, fact]) => `- ${name}: ${fact}`);
-  return `### \`${row.path.split(".").at(-1)}\`\n\n${row.doc}\n\n${list.join("\n")}`;
+  const byDefault = row.unset ?? writtenDefault(row);
+  const isEmpty = byDefault === "`[]`" || byDefault === "`{}`";
+  const facts = [
+    valueText(row, byDefault),
+    row.isRequired ? "Required" : byDefault && !isEmpty && `Default: ${byDefault}`,
+    row.option && `Option: \`${/--[\w-]+/.exec(row.option)![0]}\``,
+  ];
+  return `### \`${row.path.split(".").at(-1)}\`\n\n${row.doc}\n\n${facts.filter(Boolean).join(". ")}.`;
+}
+
+/** What the key's error says that it expects, without the words that an example or the default makes plain. */
+function valueText({ type: { expected } }: Key, byDefault: string | undefined): string | undefined {
+  if (expected === "true or false" && /^`(true|false)`$/.test(byDefault ?? "")) return undefined;
+  return (expected.includes('"') ? expected.replace(" in quotes", "") : expected)
+    .replace(/\{.*\}|\[.*?\](?!")|\(\) => number|"[^"]*"/g, "`$&`")
+    .replace(/^(?:an? [a-z]+(?: zone)?,? such as|a list of [a-z]+ such as(?= `\[))/, "Example:")
+    .replace(/^(?!true)./, (letter) => letter.toUpperCase());
 }
 
 /** The default as a user would write it: the first spelling that the key's own parser reads as the default. */

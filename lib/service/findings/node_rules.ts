@@ -8,7 +8,7 @@ export const STATE_RULES = {
   "service-starting": {
     severity: "note",
     ...UNHEALTHY,
-    meaning: "A service has fewer instances than it should, and the others are starting.",
+    meaning: "Some instances of a service are still starting.",
     advice: "Wait, or read `cell logs SERVICE`.",
   },
   "service-degraded": {
@@ -60,7 +60,7 @@ export const NODE_RULES = {
     namesService: true,
     isPerNode: true,
     meaning: "A disk, a share or a device of an image was removed or replaced. The instance still has the old one.",
-    advice: "Mount it or plug it in again, and run `cell restart SERVICE`.",
+    advice: "Attach it again, and run `cell restart SERVICE`.",
   },
   "program-unavailable": {
     severity: "warning",
@@ -78,7 +78,7 @@ export const NODE_RULES = {
     namesService: true,
     isPerNode: true,
     meaning:
-      "An instance or a sidecar has twice in a row come up and crashed within a minute. The finding ends when a process has lived clearly longer.",
+      "An instance or a sidecar has twice in a row come up and crashed within a minute. The finding ends once a process lives longer.",
     advice: "Repair the error in `cell logs SERVICE`, or run `cell rollback SERVICE`.",
   },
   "data-outside-volume": {
@@ -164,7 +164,7 @@ export const NODE_RULES = {
     severity: "problem",
     fails: "cluster",
     meaning:
-      "A gateway has answered most of a service's latest requests with 500, 502, 503 or 504. Up to ten requests of the last minute count, and at least three have failed.",
+      "A gateway has answered most of a service's latest requests, and at least three, with 500, 502, 503 or 504.",
     advice:
       "Read `cell logs SERVICE` and `cell logs gateway`. Restart or deploy the service if it, or one that it calls, was stopped or removed.",
   },
@@ -352,7 +352,7 @@ export const NODE_RULES = {
   },
   "backup-failing": {
     severity: "warning",
-    meaning: "The continuous backup of the cluster or of a service's data does not work.",
+    meaning: "The backup of the cluster or of a service's data does not work.",
     advice: "`cell status` or `cell data SERVICE` gives the error. Check the backup's place and its credentials.",
   },
   "backup-down": {
@@ -441,12 +441,12 @@ export const NETWORK_RULES = {
   "node-outdated": {
     severity: "problem",
     fails: "cluster",
-    meaning: "Another node runs a version of Cell that is too old to share a cluster with this one.",
+    meaning: "Another node's version of Cell is too old for this cluster.",
     advice: "Stop all nodes, replace their binaries, and start them.",
   },
   "node-renamed": {
     severity: "warning",
     meaning: "`node.toml` has another name than the one that the node joined with.",
-    advice: "Write the former name into `id` again, and run `cell restart nucleus`.",
+    advice: "Write the former name into `id`, and run `cell restart nucleus`.",
   },
 } satisfies Rules;
