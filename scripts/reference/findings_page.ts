@@ -10,9 +10,9 @@ import {
   STATE_RULES,
 } from "../../lib/service/findings/mod.ts";
 
-const INTRODUCTION = `# Findings
+const INTRODUCTION = `<!-- \`make reference\` writes this page from the table of findings. Change that table. -->
 
-<!-- \`make reference\` writes this page from the table of findings. Change that table. -->
+# Findings
 
 A finding is something that Cell has found wrong. Its code stays the same in later releases, and its sentence may change.
 Each entry ends with the finding's severity, and with those of these consequences that it has:
