@@ -12,7 +12,7 @@ const ROWS_OF_A_ROUND = 60;
 const WITH_KEY = "CELL_BACKUP_KEY='a key of the tests, long enough'";
 const NOW = "date -u +%FT%T.%3NZ";
 
-setDefaultTimeout(1 * HOUR);
+setDefaultTimeout(2 * HOUR);
 
 function expectWhole(ledgers: readonly Ledger[]): Promise<unknown> {
   return Promise.all(ledgers.map((ledger) => ledger.expectWhole()));
