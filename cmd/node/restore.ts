@@ -5,7 +5,7 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { ENV_FILE, givenKey } from "../restore/place_options.ts";
+import { ENV_FILE, givenKey, WITH_ACCESS } from "../restore/place_options.ts";
 import { TIME_FORMS } from "../options/time.ts";
 import { isRestorePlace } from "../remote/placement.ts";
 
@@ -25,6 +25,7 @@ export function command(): AnyCommand {
     .argument("<file>", "a file of cell backup, or a place of cell backup --to")
     .option("--env-file <file>", ENV_FILE)
     .option("--at <time>", TIME_FORMS)
+    .option("--with-access", WITH_ACCESS)
     .option("--drill", "start it in a temporary home, without a network")
     .option("--yes", "do not ask")
     .option("--json", "print { node, services, ... }")

@@ -19,6 +19,7 @@ import { startAgent } from "./start_agent.ts";
 export interface RestorePlaceOptions {
   readonly envFile?: string;
   readonly at?: string;
+  readonly withAccess?: true;
   readonly drill?: true;
   readonly yes?: true;
   readonly json?: true;

@@ -1,5 +1,6 @@
 import { rmSync } from "node:fs";
 import {
+  isFinishedByAgent,
   lacksData,
   type PlannedService,
   readRestoreRecord,
@@ -31,8 +32,11 @@ export async function awaitRestoredServices(): Promise<ServiceOutcome[]> {
   const outcomes = await Promise.all(
     plan.services.filter(({ isRemoved }) => !isRemoved).map((service) => awaitService(agent, service, isAlone)),
   );
-  const isTakenOver = (): boolean => readRestoreRecord()?.takeovers.length === 0;
-  if (await holdsWithin(FAILING_MS_MAX, isTakenOver, { intervalMs: POLL_MS })) rmSync(restoreRecordFile());
+  const isFinished = (): boolean => {
+    const record = readRestoreRecord();
+    return record !== undefined && isFinishedByAgent(record);
+  };
+  if (await holdsWithin(FAILING_MS_MAX, isFinished, { intervalMs: POLL_MS })) rmSync(restoreRecordFile());
   const usedBy = new Map<string, string[]>();
   for (const { name } of outcomes.filter(({ state }) => state === "down")) {
     const release = (await agent.kept(name))?.releases[0];

@@ -14,6 +14,9 @@ const S3_VARIABLE =
 /** The help of `--env-file`. */
 export const ENV_FILE = "a file with the place's S3_ variables";
 
+/** The help of `--with-access`. */
+export const WITH_ACCESS = "with --at: also the grants that have ended since";
+
 /** The secrets of a place. */
 export interface PlaceSecrets {
   readonly variables: Record<string, string>;
@@ -47,14 +50,15 @@ export function takePlaceSecrets(place: string, envFile: string | undefined): Pl
 /** Collects the input of a restore. At a terminal, it asks for a missing key. */
 export async function restoreRequestOf(
   place: string,
-  { envFile, at }: { readonly envFile?: string; readonly at?: string },
+  { envFile, at, withAccess }: { readonly envFile?: string; readonly at?: string; readonly withAccess?: true },
 ): Promise<RestoreRequest> {
+  if (withAccess && at === undefined) throw new UsageError("--with-access needs --at");
   const atMs = at === undefined ? null : parsePastTime(at).getTime();
   const { variables, key } = takePlaceSecrets(place, envFile);
   if (key === undefined && !process.stdin.isTTY) {
     throw new UsageError(`without a terminal, give the backup's key as ${BACKUP_KEY_SECRET} in the environment`);
   }
-  return { place, variables, atMs, key: key ?? await readUnseen("The backup's key") };
+  return { place, variables, atMs, key: key ?? await readUnseen("The backup's key"), ...withAccess && { withAccess } };
 }
 
 /** The key of a backup file's secrets, if the environment has one. With `mayAsk`, it asks at a terminal. */

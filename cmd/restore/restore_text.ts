@@ -36,7 +36,7 @@ export function planLines({ place, node, timeMs, services, events = [], uncovere
 }
 
 /** Says what the user agrees to. */
-export function consequenceLines({ node, members }: RestorePlan, replaced: readonly string[]): string[] {
+export function consequenceLines({ node, members, endedAccess }: RestorePlan, replaced: readonly string[]): string[] {
   return [
     ...replaced.length === 0
       ? []
@@ -46,6 +46,10 @@ export function consequenceLines({ node, members }: RestorePlan, replaced: reado
       `Only ${node} is restored. Replicated data and the services of other nodes wait for ${
         nameList(members)
       }, which may have newer writes.`,
+    ],
+    ...endedAccess === undefined ? [] : [
+      `The access of ${nameList(endedAccess.names)} would come back, which the backup's newest state does not show. ` +
+      (endedAccess.comesBack ? "It does, because of --with-access." : "It is left out, unless you add --with-access."),
     ],
   ];
 }
@@ -65,7 +69,7 @@ export function commandsIfLost(
 
 /** Lists the steps that are left to the user. */
 export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]): string[] {
-  const { place, node, members, hosts, services, events = [], storeSnapshot, writeProblem } = plan;
+  const { place, node, members, hosts, services, events = [], storeSnapshot, writeProblem, endedAccess } = plan;
   const waiting = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "waits"));
   // The data of a stopped service has to come to this node too.
   const stopped = services.filter(({ name }) => outcomes.some((one) => one.name === name && one.state === "stopped"));
@@ -94,6 +98,9 @@ export function stepsLeft(plan: RestorePlan, outcomes: readonly ServiceOutcome[]
     ],
     ...members.length > 0 && place.startsWith("s3://")
       ? [`The backup has no deputy now. To let it go on while ${node} is away: cell backup --deputy NODE`]
+      : [],
+    ...endedAccess?.comesBack === false
+      ? [`The access of ${nameList(endedAccess.names)} was left out. To give it again: cell access add`]
       : [],
     "Add your CI's ssh key to this machine again, if it deploys.",
   ];

@@ -35,7 +35,7 @@ import { checkPublicPorts, type PublicPorts, publicPortsOf } from "./public_port
 import { addressNotes, isAdvertised, reachedAddress } from "./reached_address.ts";
 import { runDoctor } from "./run_doctor.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
-import { ENV_FILE, parsePlace, restoreRequestOf } from "../restore/place_options.ts";
+import { ENV_FILE, parsePlace, restoreRequestOf, WITH_ACCESS } from "../restore/place_options.ts";
 import { runRestore } from "../restore/run_restore.ts";
 import { systemRestoreHost } from "./restore_host.ts";
 import { planSshdKeys, planSshdRemoval } from "./sshd_keys.ts";
@@ -90,14 +90,15 @@ export function command(): AnyCommand {
     )
     .option("--env-file <file>", ENV_FILE)
     .option("--at <time>", "the time to restore (default: the newest state)")
+    .option("--with-access", WITH_ACCESS)
     .addOption(new Option("--yes").hideHelp())
     .option("--no-packages", "install no system packages and no AppArmor profile")
     .option("--dry-run", "print the steps, and change nothing")
     .addOption(new Option("--remove", "undo the setup, and keep the data").conflicts(["public", "join", "from"]))
     .option("--json", "print { host, platform, steps, notes, doctor }")
     .action(async (host, options) => {
-      if (options.restore === undefined && (options.envFile ?? options.at) !== undefined) {
-        throw new UsageError("--env-file and --at need --restore");
+      if (options.restore === undefined && (options.envFile ?? options.at ?? options.withAccess) !== undefined) {
+        throw new UsageError("--env-file, --at and --with-access need --restore");
       }
       if (options.recovery !== undefined && options.join === undefined) throw new UsageError("--recovery needs --join");
       const isRestore = options.restore !== undefined && !options.dryRun;

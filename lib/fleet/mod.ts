@@ -125,6 +125,6 @@ export { ownMachineLabels } from "./local_node_spec.ts";
 export { mergeRecordFiles, pinnedServicesIn } from "./record_file.ts";
 export { sha256OfText } from "./sha256_of_text.ts";
 export type { FleetView } from "./fleet_view.ts";
-export { ACCESS_GRANT, hasHadGrants } from "./access_grants.ts";
+export { ACCESS_GRANT, type GrantVersion, hasHadGrants } from "./access_grants.ts";
 export { hasLeftFiles, markLeftFiles } from "./left_files.ts";
 export { EXTENSION_PAYLOAD_BYTES_MAX } from "./core/mod.ts";

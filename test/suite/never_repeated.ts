@@ -62,6 +62,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/cluster/fleet/secrets_and_rollback_on_one_node",
   "test/cluster/fleet/secrets_beside_untrusted_node",
   "test/cluster/fleet/settings_of_other_nodes",
+  "test/cluster_backup/ended_access",
   "test/dht/federation",
   "test/dht/public_network_opt_in",
   "test/exec",

@@ -100,7 +100,8 @@ export class AgentParts {
       restoreWait: (service, sha256) => this.#restored.startWait(service, sha256),
       restoredDataAt,
     });
-    this.#restored = new RestoredNode({ local, kept: this.kept, log });
+    const grants = this.grants = new GrantStore(fleet, log);
+    this.#restored = new RestoredNode({ local, kept: this.kept, grants, log });
     const unsaved = new UnsavedDataFindings(local.supervisor);
     this.backup = new ClusterBackupAdapter({
       store,
@@ -108,6 +109,7 @@ export class AgentParts {
       fleet,
       artifacts: this.kept.artifacts.manager,
       restored: this.#restored,
+      grants: () => grants.versions(),
       readersOf: (service) => this.kept.artifacts.readersOf(service),
       hasData: (service) => this.kept.hasData(service),
       hasCopy: (service) => leases.node?.copies.get(service)?.disk.state !== undefined,
@@ -150,7 +152,6 @@ export class AgentParts {
       findings: () => node.findings(),
       log,
     });
-    this.grants = new GrantStore(fleet, log);
     this.expiry = new StageExpiry(new TermsStore(fleet), fleet, options.expireCommand, log);
     const handlers = roleHandlers(AGENT_SCHEMA, this.#createHandlers(node));
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];

@@ -1,6 +1,7 @@
-import { readRestoreRecord, writeRestoreRecord } from "../../backup/cluster/mod.ts";
+import { isFinishedByAgent, readRestoreRecord, writeRestoreRecord } from "../../backup/cluster/mod.ts";
 import { holdsWithin, logFailure, MINUTE, MS, toCellError } from "../../base/mod.ts";
 import type { FleetWiring } from "../orchestration/mod.ts";
+import type { GrantStore } from "../rights/mod.ts";
 import { usedServicesOf } from "../supervisor/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
@@ -12,16 +13,22 @@ const POLL_MS = 200 * MS;
 export interface RestoredNodeOptions {
   readonly local: LocalServices;
   readonly kept: FleetWiring;
+  readonly grants: GrantStore;
   log(line: string): void;
 }
 
-/** The agent's part of a restore: it takes the restored data over, and starts databases before their users. */
+/**
+ * The agent's part of a restore: it removes the grants that have ended, takes the restored data over, and starts
+ * databases before their users.
+ */
 export class RestoredNode {
   readonly #record = readRestoreRecord();
   /** The restored services with data that have not come up yet, each with the wait for it. */
   readonly #starting = new Map<string, Promise<void>>();
 
   constructor(private readonly options: RestoredNodeOptions) {
+    // The agent serves no request yet, so nobody gets in before the removals are stored.
+    options.grants.assume(this.#record?.removals ?? []);
     for (const { service } of this.#record?.takeovers ?? []) this.#starting.set(service, this.#untilStarted(service));
   }
 
@@ -40,7 +47,7 @@ export class RestoredNode {
   /** Takes the data over. Never throws: a service that it misses waits for `cell data takeover`. */
   async finish(): Promise<void> {
     const record = this.#record;
-    if (record === undefined || record.takeovers.length === 0) return;
+    if (record === undefined || isFinishedByAgent(record)) return;
     await this.options.kept.fleet.informed();
     for (const { service, epoch } of record.takeovers) {
       const ownPlace = record.isDrill ? null : record.plan.services.find(({ name }) => name === service)!.place;
@@ -48,8 +55,12 @@ export class RestoredNode {
         this.options.log(`error: ${service}: taking its restored data over: ${toCellError(error).message}`);
       });
     }
+    const removals = await this.options.grants.storeAssumed().then(() => [], (error: unknown) => {
+      this.options.log(`error: storing the grants after the restore: ${toCellError(error).message}`);
+      return record.removals ?? [];
+    });
     logFailure(this.options.log, "error: recording the end of the restore", () => {
-      if (readRestoreRecord() !== undefined) writeRestoreRecord({ ...record, takeovers: [] });
+      if (readRestoreRecord() !== undefined) writeRestoreRecord({ ...record, takeovers: [], removals });
     });
   }
 

@@ -3,7 +3,7 @@
  * the command ran. A removal is a version without a grant. It stays, because a node that returns may have the grant.
  */
 import { assertStageName, CellError, compareText, MINUTE, orElse, toCellError } from "../../base/mod.ts";
-import { ACCESS_GRANT, type ExtensionType, type Fleet } from "../../fleet/mod.ts";
+import { ACCESS_GRANT, type ExtensionType, type Fleet, type GrantVersion } from "../../fleet/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { Grant, ListedGrant } from "../../service/agent_api/mod.ts";
@@ -27,6 +27,8 @@ interface Version {
 /** The grants of the cluster. */
 export class GrantStore {
   #timer: Timer | undefined;
+  /** See `assume`. */
+  #assumed: readonly { readonly key: string; readonly payload: Uint8Array }[] = [];
 
   constructor(private readonly fleet: Fleet, private readonly log: (line: string) => void) {}
 
@@ -37,6 +39,25 @@ export class GrantStore {
     };
     this.fleet.subscribe({ onExtension: (type) => type === ACCESS_GRANT.name && repeatSoon(), onSites: repeatSoon });
     repeatSoon();
+  }
+
+  /** Counts these removals like stored ones. A restore makes them before the records can be written. */
+  assume(removals: readonly GrantVersion[]): void {
+    this.#assumed = removals.map(({ name, number }) => ({ key: name, payload: payloadOf(number, undefined) }));
+  }
+
+  /** Puts the assumed removals on this node's disk. Throws if the records cannot be written. */
+  async storeAssumed(): Promise<void> {
+    if (this.#assumed.length === 0) return;
+    await this.fleet.opened("removing grants");
+    this.#writeVersions();
+    await this.fleet.flushed();
+  }
+
+  /** The newest version for each name, sorted by the names. */
+  versions(): GrantVersion[] {
+    return [...this.#versions()].map(([name, { number, grant }]) => ({ name, number, isRemoval: grant === undefined }))
+      .sort((one, other) => compareText(one.name, other.name));
   }
 
   /** Fetches the records of the nodes that can be reached. */
@@ -78,7 +99,7 @@ export class GrantStore {
       throw new CellError("RESOURCE_EXHAUSTED", `${PEOPLE_MAX} names have had access. Use one of them again`);
     }
     const number = Math.max(Date.now(), (before?.number ?? 0) + 1);
-    const payload = Buffer.from(JSON.stringify({ number, grant: grant && { ...grant, name: undefined } }));
+    const payload = payloadOf(number, grant);
     if (payload.length > GRANT_BYTES_MAX) {
       throw new CellError("INVALID_ARGUMENT", `the grant of ${name} names too many applications and stages`);
     }
@@ -95,7 +116,8 @@ export class GrantStore {
 
   #versions(): Map<string, Version> {
     const newest = new Map<string, Version>();
-    for (const { body: { key: name, payload } } of this.fleet.view?.extensions.read(ACCESS_GRANT) ?? []) {
+    const stored = this.fleet.view?.extensions.read(ACCESS_GRANT).map(({ body }) => body) ?? [];
+    for (const { key: name, payload } of [...stored, ...this.#assumed]) {
       const version = orElse(() => readVersion(name, payload), undefined);
       const known = newest.get(name);
       if (version !== undefined && (known === undefined || replaces(version, known))) newest.set(name, version);
@@ -103,12 +125,16 @@ export class GrantStore {
     return newest;
   }
 
+  #writeVersions(): void {
+    for (const [name, { payload }] of this.#versions()) this.fleet.view?.extensions.write(ACCESS_GRANT, name, payload);
+  }
+
   #repeat(): void {
     this.#timer = undefined;
     const { view, ended } = this.fleet;
     if (view === undefined || ended.aborted) return;
     try {
-      for (const [name, { payload }] of this.#versions()) view.extensions.write(ACCESS_GRANT, name, payload);
+      this.#writeVersions();
       const keys = this.#grants().map(({ key }) => key);
       for (const { body: { key } } of view.extensions.read(LOGIN)) {
         if (!keys.includes(key)) view.extensions.write(LOGIN, key, new Uint8Array());
@@ -123,6 +149,10 @@ export class GrantStore {
 function replaces(one: Version, other: Version): boolean {
   const order = one.number - other.number || other.payload.length - one.payload.length;
   return (order || Buffer.compare(one.payload, other.payload)) > 0;
+}
+
+function payloadOf(number: number, grant: Grant | undefined): Uint8Array {
+  return Buffer.from(JSON.stringify({ number, grant: grant && { ...grant, name: undefined } }));
 }
 
 function readVersion(name: string, payload: Uint8Array): Version | undefined {

@@ -36,6 +36,9 @@
  * **A restore changes nothing until it has all that can be read** (`restore/`). It then begins a generation, and replaces the home
  * as `cell restore FILE` does. The agent that starts next takes the data over, unless the backup lists other members.
  *
+ * **Access does not go back in time** (`restore/ended_access.ts`). Each state names the versions of the grants, so a restore
+ * sees which of them have ended since. Its agent counts those as removed from its start on.
+ *
  * **Turned down.**
  * - Credentials on each owner of data: the backup would outlast the writer's outage, but each board could delete it.
  * - A prefix for each generation: a restore would have to upload all data again.
@@ -46,5 +49,5 @@ export { isBackupDeputy } from "./announcement.ts";
 export type { ClusterPlaces } from "./cluster_places.ts";
 export { announceEvents } from "./node_events.ts";
 export { restoredDataAt } from "./restored_data.ts";
-export { readRestoreRecord, writeRestoreRecord } from "./restore_record.ts";
+export { isFinishedByAgent, readRestoreRecord, writeRestoreRecord } from "./restore_record.ts";
 export { storedPublicKey } from "./settings_file.ts";

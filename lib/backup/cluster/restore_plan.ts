@@ -64,6 +64,8 @@ export interface RestorePlan {
   readonly storeSnapshot: string | null;
   /** Whether the cluster had a store. */
   readonly hasStore: boolean;
+  /** The people who had a grant at that time which the newest state does not show. Absent if there are none. */
+  readonly endedAccess?: { readonly names: readonly string[]; readonly comesBack: boolean };
   /** Why the backup does not go on, as for a place that can only be read. */
   readonly writeProblem?: string;
 }

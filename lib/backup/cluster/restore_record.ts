@@ -1,5 +1,6 @@
 /** The file with which a restore tells the next agent, and its own next run, what is left to do. */
 import { join } from "node:path";
+import type { GrantVersion } from "../../fleet/mod.ts";
 import { home, readJson, writeJson } from "../../host/home/mod.ts";
 import type { RestorePlan } from "./restore_plan.ts";
 
@@ -15,6 +16,13 @@ export interface RestoreRecord {
   readonly isDrill: boolean;
   /** The services whose data the agent still has to take over, with the last epoch in their backups. */
   readonly takeovers: readonly { readonly service: string; readonly epoch: number }[];
+  /** The removals of grants that the agent has not stored yet. Absent before 0.5.0. */
+  readonly removals?: readonly GrantVersion[];
+}
+
+/** Whether the agent has done its part, so that the record may go. */
+export function isFinishedByAgent({ takeovers, removals = [] }: RestoreRecord): boolean {
+  return takeovers.length === 0 && removals.length === 0;
 }
 
 /** The record's path in a folder that is laid out like a home. It lies in `keys/`, so that it arrives with the files. */

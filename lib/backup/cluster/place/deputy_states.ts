@@ -60,6 +60,7 @@ export function mergedFacts(writer: DatedState, deputy: DatedState): ClusterFact
     node: writer.node,
     members: [later.node, ...later.members].filter((name) => name !== writer.node).sort(),
     services: [...names].flatMap((name) => serviceOf(name) ?? []),
+    grants: [writer, deputy].flatMap(({ grants = [] }) => grants),
   };
 }
 

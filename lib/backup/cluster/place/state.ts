@@ -1,5 +1,6 @@
 import { DAY, HOUR, MINUTE } from "../../../base/mod.ts";
 import { type Ages, expiredOf, type Thinning } from "../../../data/backup/mod.ts";
+import type { GrantVersion } from "../../../fleet/mod.ts";
 
 /** The version of the format of a place. */
 export const STATE_FORMAT = 1;
@@ -56,6 +57,8 @@ export interface ClusterFacts {
   readonly releases: string;
   /** See `FleetView.codeClocks`. Absent before 0.5.0. */
   readonly clocks?: Readonly<Record<string, number>>;
+  /** The newest versions of the people's grants. Merged facts have those of both nodes. Absent before 0.5.0. */
+  readonly grants?: readonly GrantVersion[];
 }
 
 /** One archive of a state. */

@@ -19,6 +19,7 @@ import {
 } from "../place/mod.ts";
 import type { PlannedService, RestorePlan } from "../restore_plan.ts";
 import { addDeputyFiles, addedParts } from "./deputy_files.ts";
+import { type EndedAccess, endedAccess, newestGrants } from "./ended_access.ts";
 import { assertKeyFits } from "./fitting_key.ts";
 import { unpackPart, withPlainNames } from "./forged_states.ts";
 import { HostFolders } from "./host_folders.ts";
@@ -35,6 +36,8 @@ export interface RestoreRequest {
   readonly atMs: number | null;
   /** Set if the user wants no earlier state in place of a damaged one. */
   readonly refusesEarlier?: true;
+  /** Set if the user also wants the grants that have ended since `atMs`. */
+  readonly withAccess?: true;
 }
 
 /** Reads one state of a cluster's backup into `folder`. It never writes the place, and skips what `folder` has. */
@@ -122,6 +125,12 @@ export class BackupReader {
     const { state: { node, members, events = [] }, atMs } = this.chosen;
     const context = { place: this.place, node, atMs, stage, downloads: this.folder, isDrill };
     return events.filter((one) => members.includes(one.node)).map((saved) => new StoredEvents(saved, context));
+  }
+
+  /** The grants of the state that have ended since. */
+  async endedAccess(): Promise<EndedAccess> {
+    const { place, chosen: { state: { grants = [] }, atMs } } = this;
+    return endedAccess(grants, atMs === Infinity ? grants : await newestGrants(place, (await place.states()).at(-1)!));
   }
 
   /** The plan for these services. A removed one without files in the backup is no loss. */

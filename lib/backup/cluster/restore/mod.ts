@@ -7,7 +7,7 @@
 export { printAnswer, resultIn } from "../child_answer.ts";
 export type { RestoreRequest } from "./backup_reader.ts";
 export * from "../restore_plan.ts";
-export { readRestoreRecord, restoreRecordFile } from "../restore_record.ts";
+export { isFinishedByAgent, readRestoreRecord, restoreRecordFile } from "../restore_record.ts";
 export { drillFolderOf } from "./host_folders.ts";
 export {
   downloadRestore,

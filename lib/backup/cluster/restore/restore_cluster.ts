@@ -8,6 +8,7 @@ import { failedAttempt, restoreStaged, stateIn } from "../../home/mod.ts";
 import type { Place } from "../place/mod.ts";
 import { writeSettings } from "../settings_file.ts";
 import { BackupReader, type RestoreRequest } from "./backup_reader.ts";
+import type { EndedAccess } from "./ended_access.ts";
 import { assertNewestKey } from "./fitting_key.ts";
 import { keepMachineAddresses } from "./node_addresses.ts";
 import type { StoredEvents } from "./stored_events.ts";
@@ -64,7 +65,7 @@ async function preview(request: RestoreRequest, read: "describe" | "download"): 
     for (const service of reader.services(stage, false)) services.push(await service[read]());
     const events: PlannedEvents[] = [];
     for (const stored of reader.events(stage, false)) events.push(await stored[read]());
-    return { ...reader.plan(stage, services), events };
+    return { ...reader.plan(stage, services), events, ...accessPlan(await reader.endedAccess(), request) };
   } finally {
     await removeTree(stage);
   }
@@ -89,7 +90,12 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
         const planned = await stored.download();
         events.set(request.refusesEarlier ? refused(planned) : planned, stored);
       }
-      const found = { ...reader.plan(stage, [...downloads.keys()]), events: [...events.keys()] };
+      const ended = await reader.endedAccess();
+      const found = {
+        ...reader.plan(stage, [...downloads.keys()]),
+        events: [...events.keys()],
+        ...accessPlan(ended, request),
+      };
       const isAlone = isDrill || found.members.length === 0;
       const copied = found.services.filter(({ hasData, dataAtMs }) => hasData && dataAtMs !== null);
       const takeovers = await Promise.all(
@@ -101,7 +107,8 @@ export function restoreCluster(request: RestoreRequest, isDrill: boolean): Promi
       keepMachineAddresses(stage);
       if (isDrill) rmSync(join(stage, relative(home(), notifyFile())), { force: true });
       const plan = { ...found, ...isDrill ? {} : await takePlace(reader.place, downloads, events, stage) };
-      writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers }, stage);
+      const removals = request.withAccess ? [] : ended.removals;
+      writeRestoreRecord({ plan, atMs: request.atMs, restoredAtMs: Date.now(), isDrill, takeovers, removals }, stage);
       // A failure deletes the stage, so the data moves there last.
       mkdirSync(join(stage, "data"), { recursive: true, mode: 0o700 });
       for (const service of plan.services) await downloads.get(service)!.moveIntoPlace(service);
@@ -137,6 +144,10 @@ async function takePlace(
   for (const [planned, service] of downloads) await service.distrustDamaged(planned);
   for (const [planned, stored] of events) await stored.distrustDamaged(planned);
   return {};
+}
+
+function accessPlan({ names }: EndedAccess, { withAccess }: RestoreRequest): Pick<RestorePlan, "endedAccess"> {
+  return names.length === 0 ? {} : { endedAccess: { names, comesBack: withAccess === true } };
 }
 
 function withoutEarlierStates(service: PlannedService): PlannedService {

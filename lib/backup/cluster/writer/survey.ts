@@ -65,6 +65,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
   const members = await cluster.overview.members();
   const records = fleet.view?.recordsDigest() ?? "";
   const clocks = fleet.view?.codeClocks() ?? {};
+  const grants = node.grants();
   await fleet.flushed();
   const deployed = store.services();
   const keptReleases: readonly Release[] = fleet.releaseArtifacts() ?? [];
@@ -128,6 +129,7 @@ export async function surveyCluster(node: SurveyedNode, collector: Collector | u
     uncovered: [...collector?.store.omissions() ?? [], ...awaited, ...omissions],
     releases: Bun.SHA256.hash(JSON.stringify([releases, nodeIds]), "hex").slice(0, 8),
     clocks,
+    grants,
   };
   return {
     facts,

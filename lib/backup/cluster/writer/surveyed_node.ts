@@ -1,6 +1,6 @@
 import type { Cluster } from "../../../cluster/mod.ts";
 import type { ArtifactManager } from "../../../fleet/artifacts/mod.ts";
-import type { Fleet } from "../../../fleet/mod.ts";
+import type { Fleet, GrantVersion } from "../../../fleet/mod.ts";
 import type { Platform } from "../../../image/format/mod.ts";
 import type { ReleaseImage } from "../../../package/mod.ts";
 import type { FolderProgress } from "../../../service/agent_api/mod.ts";
@@ -12,6 +12,8 @@ export interface SurveyedNode {
   readonly cluster: Cluster;
   readonly fleet: Fleet;
   readonly artifacts: ArtifactManager;
+  /** The newest version of each person's grant. */
+  grants(): GrantVersion[];
   /** Whether a service has files of its own on this node. */
   hasData(service: string): boolean;
   /** Whether this node has a copy of a service's `[cell.data]`. */
