@@ -313,4 +313,14 @@ describe.skipIf(lacksSsh())("people with grants", () => {
     await shed.up();
     expect((await cell("sam", "status", other)).stderr).toContain("Permission denied");
   });
+
+  test("a person's first deploy generates the application's secrets, in production and in a stage", async () => {
+    await grant("gia", "--app wiki --can deploy");
+    laptop.write("wiki/cell.toml", '[app]\nname = "wiki"\ngenerated_secrets = ["SALT"]\n');
+    writeService("wiki/pages", 'secrets = ["SALT"]\n');
+    for (const stage of ["", "--stage qa"]) {
+      await ok("gia", `deploy wiki ${stage}`);
+      expect(await ok("gia", `secret ls pages ${stage}`)).toContain("SALT");
+    }
+  });
 });

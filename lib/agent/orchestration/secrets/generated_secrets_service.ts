@@ -78,7 +78,10 @@ export class GeneratedSecretsService implements GeneratedSecretsApi {
     });
     const answers: (KeepAnswer | null)[] = [];
     for (const { service, secrets } of changes) {
-      if (secrets.length > 0) answers.push(await this.ordinary.setSecrets(service, secrets));
+      if (secrets.length === 0) continue;
+      answers.push(await this.ordinary.setSecrets(service, secrets));
+      // Waiting secrets make a name taken. Without its application, a limited key could not go on with its own deploy.
+      this.parts.artifacts.manager.settings.setWaitingApp(service, app.split("/")[0]!);
     }
     return answers.filter((answer) => answer !== null);
   }
