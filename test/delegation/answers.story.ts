@@ -1,7 +1,8 @@
 /** dig and unbound ask one public node for its delegated name. The node is behind 1:1 NAT, and also has IPv6. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { ADDRESSES, INTERNET_ADDRESS, TRANSLATED_VPS_ADDRESS, until, VPS_IPV6_ADDRESS } from "../harness/mod.ts";
-import { type Delegated, DnsStage, lacksDnsStage, ZONE } from "./fixtures/dns_stage.ts";
+import type { Delegated } from "./fixtures/dns_servers.ts";
+import { DnsStage, lacksDnsStage, ZONE } from "./fixtures/dns_stage.ts";
 
 const SERVER = "ns-203-0-113-99.example.com";
 const RESOLVED = "127.0.0.53";

@@ -23,6 +23,8 @@ export interface SshServerOptions {
   readonly namespaces?: string;
   /** Whether sshd asks `cell` for the keys of grants. @default false */
   readonly asksCell?: boolean;
+  /** Further lines of `sshd_config`. @default none */
+  readonly settings?: readonly string[];
 }
 
 /**
@@ -40,7 +42,7 @@ export class SshServer implements Disposable {
   /** The settings with which ssh reaches this server. */
   readonly clientConfig = this.#path("ssh_config");
 
-  constructor({ cell, env = {}, namespaces, asksCell = false }: SshServerOptions) {
+  constructor({ cell, env = {}, namespaces, asksCell = false, settings = [] }: SshServerOptions) {
     // As root, sshd demands the empty folder that its service makes.
     if (userInfo().uid === 0) mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
     const variables = Object.entries({ HOME: this.folder, PATH: "/usr/bin:/bin", ...env });
@@ -52,6 +54,7 @@ export class SshServer implements Disposable {
       "StrictModes no\nPasswordAuthentication no\nKbdInteractiveAuthentication no\nPermitUserRC no",
       "KexAlgorithms curve25519-sha256",
       ...asksCell ? keysCommand(cell!, variables) : [],
+      ...settings,
     ]);
     const enter = namespaces === undefined ? "" : `nsenter ${namespaces} `;
     this.#write("ssh_config", [

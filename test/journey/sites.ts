@@ -1,4 +1,4 @@
-/** The projects of `whole.story.ts`. Each is a site that stores a key at `/cgi-bin/add?KEY`, and lists all at `/cgi-bin/list`. */
+/** The projects of `new_user.story.ts`. Each is a site that stores a key at `/cgi-bin/add?KEY`, and lists all at `/cgi-bin/list`. */
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { busyboxImage, type TestRegistry } from "../images/kit/mod.ts";

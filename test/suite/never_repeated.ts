@@ -40,6 +40,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/tutorials/domain_and_cluster",
   "test/tutorials/replacing_the_vps",
   "test/upgrade",
+  "test/whole",
   "test/workflows",
   "test/year",
   // Wrongly granted access

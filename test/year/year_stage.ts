@@ -7,7 +7,7 @@ import type { NotifyStatus } from "../../lib/service/agent_api/mod.ts";
 import { HomeNetwork } from "../harness/home_network.ts";
 import { ADDRESSES, type HomeMachine, INTERNET_ADDRESS, until } from "../harness/mod.ts";
 import { startNamespaceRelay } from "../harness/namespace_relay.ts";
-import { Pebble } from "../https/fixtures/pebble.ts";
+import { Pebble, type PebbleOptions } from "../https/fixtures/pebble.ts";
 import { Receiver } from "../notify/receiver.ts";
 import { recipe } from "../recipes/manual.ts";
 import { connectSsh } from "../tutorials/fixtures/connect_reader.ts";
@@ -54,12 +54,12 @@ export class YearStage implements AsyncDisposable {
     chmodSync(this.laptop.folder, 0o711);
   }
 
-  /** The stage has no servers at first. */
-  static async start(): Promise<YearStage> {
+  /** The stage has no servers at first. `options` are those of its certificate authority. */
+  static async start(options: PebbleOptions = { lifeMs: CERTIFICATE_LIFE_MS }): Promise<YearStage> {
     await using building = new AsyncDisposableStack();
     const network = building.use(await HomeNetwork.build([], RTT_MS, false));
     const internet = network.namespacePath("datacenter");
-    const authority = building.use(await Pebble.start(internet, INTERNET_ADDRESS, { lifeMs: CERTIFICATE_LIFE_MS }));
+    const authority = building.use(await Pebble.start(internet, INTERNET_ADDRESS, options));
     const stage = new YearStage(network, authority, building);
     const toWebhook = { from: { host: INTERNET_ADDRESS, port: WEBHOOK_PORT }, to: { path: stage.#socket("webhook") } };
     const toSites = (["vps", "vps2"] as const)
