@@ -40,6 +40,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/tutorials/domain_and_cluster",
   "test/tutorials/replacing_the_vps",
   "test/upgrade",
+  "test/whole",
   "test/workflows",
   "test/year",
   // Wrongly granted access
@@ -62,6 +63,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/cluster/fleet/secrets_and_rollback_on_one_node",
   "test/cluster/fleet/secrets_beside_untrusted_node",
   "test/cluster/fleet/settings_of_other_nodes",
+  "test/cluster_backup/ended_access",
   "test/dht/federation",
   "test/dht/public_network_opt_in",
   "test/exec",
