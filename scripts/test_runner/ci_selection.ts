@@ -19,7 +19,7 @@ export const BUDGET_MS: number = 38 * MINUTE;
 /** The part of it that the stories for recent changes may take. */
 const CHANGES_MS = 2 * MINUTE;
 /** Every story runs in one of this many consecutive commits. */
-export const TURNS = 40;
+export const TURNS = 44;
 /** A longer story, with its tools, stands for its folder only if the folder has no shorter one. */
 const SHORT_MS = 25 * SECOND;
 const CORES = 2;
