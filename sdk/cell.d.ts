@@ -164,6 +164,7 @@ declare module "cell" {
 
   /** Returns the database of the current call's key. An exported one is never a method. */
   export interface KeyedDatabase {
+    // @ts-ignore: A Node project lacks Bun's types, and would fail to compile even if it only calls services.
     (): import("bun:sqlite").Database;
   }
 
