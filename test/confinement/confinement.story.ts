@@ -19,6 +19,7 @@ import {
   SshServer,
   TestCluster,
   until,
+  untilAnswered,
   whyNoLan,
 } from "../harness/mod.ts";
 import { ip } from "../harness/network_namespaces.ts";
@@ -294,7 +295,9 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     ];
     for (const line of [...changes, "restart nucleus"]) {
       await ok("vps", line);
-      expect(await sh("spy", '"$0" call ledger events'), line).toContain("spy is confined to shop");
+      // The service refuses all callers while its agent is too busy to identify them. Its first answer has to be right.
+      const answer = await untilAnswered(() => sh("spy", '"$0" call ledger events'), `spy to answer after ${line}`);
+      expect(answer, line).toContain("spy is confined to shop");
       expect(await call("spy", "get", { url: "http://127.0.0.1:7000" }), line).toBe("unreachable");
     }
   });

@@ -18,6 +18,8 @@ const WAIT_MS = 2 * MINUTE;
 /** Each seed of the run stands for these programs, which run at the same time. */
 const PROGRAMS = IS_SOAK ? [1, 2, 3] : [1, 2];
 const SEEDS = propertySeeds().flatMap((seed) => PROGRAMS.map((program) => 10 * seed + program));
+/** A service of root has no capabilities, so the modes of its files bind it. The plain run must be bound too. */
+const WITHOUT_CAPABILITIES = process.getuid?.() === 0 ? ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] : [];
 const SERVICE = `import { durable } from "cell";
 import { describeTree, runRound } from "./program/programs.ts";
 export function run({ seeds, round }: { seeds: number[]; round: number }): Promise<string[]> {
@@ -32,7 +34,12 @@ function call(node: ClusterNode, method: "run" | "tree", input: object): Promise
 }
 
 async function runPlain(cwd: string, input: object): Promise<{ results: string[]; tree: string[] }> {
-  const command = [process.execPath, join(import.meta.dir, "plain_round.ts"), JSON.stringify(input)];
+  const command = [
+    ...WITHOUT_CAPABILITIES,
+    process.execPath,
+    join(import.meta.dir, "plain_round.ts"),
+    JSON.stringify(input),
+  ];
   return JSON.parse(await new Response(Bun.spawn(command, { cwd }).stdout).text());
 }
 
