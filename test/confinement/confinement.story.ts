@@ -295,9 +295,9 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     ];
     for (const line of [...changes, "restart nucleus"]) {
       await ok("vps", line);
-      // The service refuses all callers while its agent is too busy to identify them. Its first answer has to be right.
-      const answer = await untilAnswered(() => sh("spy", '"$0" call ledger events'), `spy to answer after ${line}`);
-      expect(answer, line).toContain("spy is confined to shop");
+      // The service refuses all callers while a starting agent is too busy to identify them.
+      if (line === "restart nucleus") await untilAnswered(() => sh("spy", "true"), "the agent to identify callers");
+      expect(await sh("spy", '"$0" call ledger events'), line).toContain("spy is confined to shop");
       expect(await call("spy", "get", { url: "http://127.0.0.1:7000" }), line).toBe("unreachable");
     }
   });
