@@ -12,7 +12,8 @@
  * A path is a folder or a file. docs/internals/testing.md explains the variables ONLY, LIST, MINUTES and JOURNAL.
  */
 import { join, relative, resolve } from "node:path";
-import { counted, MINUTE, SECOND } from "../lib/base/mod.ts";
+import { counted, mapConcurrent, MINUTE, SECOND } from "../lib/base/mod.ts";
+import { INSTALL_MS_MAX } from "../test/harness/install_tool.ts";
 import { checkOut, git, ROOT, RUNS_FOLDER } from "./test_runner/checkout.ts";
 import { selectForCi } from "./test_runner/ci_selection.ts";
 import { recordCost } from "./test_runner/costs.ts";
@@ -28,8 +29,8 @@ import { jobsToRepeat, jobsToStart, verdictOf } from "./test_runner/verdict.ts";
 
 const { CELL_SEED, CELL_SEEDS, CELL_SOAK, CI, JOURNAL, LIST, MINUTES, ONLY } = process.env;
 
-/** An installer that takes longer has a stalled download. */
-const INSTALL_MS_MAX = 20 * MINUTE;
+/** An installer uses one core at most, and often waits for a download or for a tool that another one makes. */
+const INSTALLERS_AT_ONCE = 4;
 
 async function main([word, ...given]: string[]): Promise<boolean> {
   const target = TARGETS.find((name) => name === word);
@@ -85,7 +86,7 @@ function jobsOfCi(paths: string[]): Job[] {
 async function runAll(jobs: Job[], journal: Journal | undefined): Promise<Attempt[]> {
   const attempts = [...journal?.attempts ?? []];
   await removeAbandonedJobs();
-  installTools([...jobsToStart(jobs, attempts), ...jobsToRepeat(jobs, attempts)]);
+  await installTools([...jobsToStart(jobs, attempts), ...jobsToRepeat(jobs, attempts)]);
 
   const interruption = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => interruption.abort());
@@ -117,11 +118,14 @@ async function runAll(jobs: Job[], journal: Journal | undefined): Promise<Attemp
 }
 
 /** A failure is printed here, and the stories that lack the tool then skip or fail. */
-function installTools(jobs: Job[]): void {
+async function installTools(jobs: Job[]): Promise<void> {
   if (CI === "true") installSystemPackages();
-  for (const path of Object.keys(installersOfAll(jobs))) {
-    Bun.spawnSync([process.execPath, path], { stdio: ["ignore", "inherit", "inherit"], timeout: INSTALL_MS_MAX });
-  }
+  await mapConcurrent(
+    Object.keys(installersOfAll(jobs)),
+    INSTALLERS_AT_ONCE,
+    (path) =>
+      Bun.spawn([process.execPath, path], { stdio: ["ignore", "inherit", "inherit"], timeout: INSTALL_MS_MAX }).exited,
+  );
 }
 
 try {

@@ -1,6 +1,31 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools, PYTHON_VENV } from "../../lib/base/testing/mod.ts";
+import { tryLockExclusive } from "../../lib/host/sys/mod.ts";
+import { until } from "./until.ts";
+
+/** An installer that takes longer has a stalled download. */
+export const INSTALL_MS_MAX: number = 20 * MINUTE;
+const LOCKS = join(import.meta.dir, "../../node_modules/.cache/cell-locks");
+
+/** Waits for the lock of the file `path`, so that processes which need the same tool make it only once. */
+export async function lockTool(path: string): Promise<Disposable> {
+  using undo = new DisposableStack();
+  const fd = undo.adopt(openSync(path, "w"), closeSync);
+  await until(() => tryLockExclusive(fd), `another process to unlock ${path}`, INSTALL_MS_MAX);
+  return undo.move();
+}
 
 /** Runs a program to its end, and throws with its output when it fails. */
 export async function run(command: string[], cwd: string): Promise<string> {
@@ -29,6 +54,9 @@ export async function installTool(
   mkdirSync(dirname(path), { recursive: true });
   // Python's environment has its own path in its scripts.
   const folder = join(realpathSync(dirname(path)), basename(path));
+  // Two runs of one package manager would share its cache, and might make the same tool.
+  mkdirSync(LOCKS, { recursive: true });
+  using _lock = await lockTool(join(LOCKS, program));
   const stamp = join(folder, "installed");
   const wanted = String(
     Bun.hash([folder, ...await interpreterVersion(program, dirname(folder)), ...inputs].join("\n")),
