@@ -2,11 +2,12 @@
  * `cell db upgrade`. It stops the users and the database, dumps it, deploys the new image with a new folder and without
  * starting it, loads the dump, and starts all again. Nothing deletes or converts the old folder.
  *
- * A journal beside the dump lets a second run go on after an interruption. The command goes back only before the new
- * server has started, so going back loses no write. It writes `cell.toml` only when the new folder is full.
+ * A journal beside the dump lets a second run go on after an interruption. Until the new folder is full, the journal
+ * also keeps the new release from starting (`assertUpgradeLoaded`), so going back loses no write.
+ * The command writes `cell.toml` only when the new folder is full.
  */
 import { basename, dirname, relative } from "node:path";
-import { CellError, shellText, toCellError } from "../../lib/base/mod.ts";
+import { assertNodesHave, CellError, shellText, toCellError } from "../../lib/base/mod.ts";
 import { type AppLock, enterApp, lockApp, type ScopedService } from "../../lib/deploy/app/mod.ts";
 import { attribute, findService, settleSideRelease } from "../../lib/deploy/rollout/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
@@ -58,6 +59,8 @@ export async function upgradePostgres(program: Program, service: string, to: num
   await using agent = await connectToAgent();
   const { server, realm } = await agent.database(service);
   if (server !== POSTGRES.name) throw refusal(service, "only PostgreSQL needs this. For another, change its image");
+  // An older node would start the new release on an empty folder.
+  assertNodesHave("cell db upgrade", "0.5.0", (await agent.members()).filter(({ state }) => state !== "left"));
   const root = appFolderAround(".");
   const source = root === undefined ? undefined : enterApp(root).services.find((one) => one.service === service);
   if (source === undefined) throw refusal(service, "it changes the cell.toml, so run it in the application's folder");
@@ -96,7 +99,6 @@ class Upgrade {
       return { service, from: to, to, oldFolder: null };
     }
     const journal = isDeployed ? found.journal! : await this.#begin(found);
-    if (isDeployed) await this.#assertUnused(journal);
     if (!isDeployed || !found.isLoaded) {
       await this.#fill(journal, isDeployed).catch((error: unknown) => this.#goBack(journal, error));
     }
@@ -190,7 +192,6 @@ class Upgrade {
     const context = printingContext(this.agent);
     try {
       if ((await this.agent.kept(service))?.release !== journal.release) {
-        await this.#assertUnused(journal);
         const answer = await this.agent.rollback(service, journal.release);
         await attribute(context, answer);
         await settleSideRelease(context, answer);
@@ -201,18 +202,6 @@ class Upgrade {
       throw new CellError(code, `${message}\n${stuck}`, { cause });
     }
     throw new CellError(code, `${message}\nPostgreSQL ${journal.from} runs again, with all its data`, { cause });
-  }
-
-  /** Throws if the new release was started before the load. Its image has then made an empty database, which takes writes. */
-  async #assertUnused({ oldFolder, newFolder, release }: Journal): Promise<void> {
-    const service = this.#service;
-    if (!await this.#hasFile(`${newFolder}/PG_VERSION`) || await this.#hasFile(`${newFolder}/cell-upgraded`)) return;
-    throw refusal(
-      service,
-      `it was started before the load, so ${newFolder} has a new database with all writes since. ` +
-        `The earlier data is in ${oldFolder}\nSave what you need with pg_dump in cell exec, ` +
-        `go back with cell rollback ${service} --to ${release}, and upgrade again`,
-    );
   }
 
   async #hasFile(path: string): Promise<boolean> {

@@ -50,6 +50,11 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const settings = settingsOf(opened);
   const site = settings.http && siteAdvice(opened, settings.http);
   const container = await openContainer(opened, "instance", note);
+  const pgdata = container?.secrets["PGDATA"];
+  if (pgdata !== undefined) {
+    const { assertUpgradeLoaded } = await import("../package/databases/mod.ts");
+    assertUpgradeLoaded(manifest.service, dataDirectory(claim.name), pgdata);
+  }
   if (container !== undefined) children.watchLines((text) => container.observe(text));
   const isSandboxed = process.env[SANDBOX_VARIABLE] !== undefined;
   const filters = { isSandboxed, hasOpenFiles: worker.interceptor !== undefined };

@@ -14,3 +14,4 @@ export { UPGRADE_ROOT, UPGRADE_SCRIPTS } from "./postgres_upgrade.ts";
 export { rotationCommand, scriptCommand } from "./script_command.ts";
 export { sqliteCommand } from "./sqlite.ts";
 export { databaseOf, DATABASES } from "./table.ts";
+export { assertUpgradeLoaded } from "./unfinished_upgrade.ts";
