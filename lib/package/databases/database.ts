@@ -44,8 +44,9 @@ export interface Database {
    */
   readonly resetPassword?: string;
   /**
-   * The script for a stage's copy of the files, before `resetPassword`. It ends their ties to other servers, and deletes
-   * the rows that the server does not see, since no scrub would reach them. **Never for production.**
+   * The script for a stage's copy of the files, before `resetPassword`. It ends their ties to other servers, their jobs
+   * and their passwords, and deletes the rows that the server does not see, since no scrub would reach them.
+   * **Never for production.**
    */
   readonly isolateCopy?: string;
   readonly rotation: RotationScripts;

@@ -14,10 +14,12 @@ const IDENTIFY = String.raw`
   }`;
 
 /**
- * Defines `reset`, which prints the statements that give all accounts of a user a password, and `alone`, which runs them
- * in the stopped server without a login. MySQL has neither the bootstrap mode nor the table of MariaDB.
+ * Defines `reset`, which prints the statements that give all accounts of a user a password, and `alone`, which runs its
+ * input in the stopped server without a login. MySQL has neither the bootstrap mode nor the table of MariaDB. There
+ * `alone QUERY` first runs the statements that the query selects. The script ends here if there is no database yet.
  */
 const STOPPED = String.raw`
+  [ -e /var/lib/mysql/mysql ] || exit 0
   if command -v mariadbd >/dev/null; then
     reset() {
       printf "UPDATE mysql.global_priv SET Priv = JSON_SET(JSON_REMOVE(Priv, '$.auth_or'), '$.plugin', %s, %s) WHERE User = %s;\n" \
@@ -34,14 +36,57 @@ const STOPPED = String.raw`
     alone() {
       work=$(mktemp -d)
       mysqld --user=root --daemonize --skip-grant-tables --socket="$work/socket" --pid-file="$work/pid" --skip-networking \
-        --loose-mysqlx=OFF --skip-log-bin --event-scheduler=DISABLED --loose-skip-slave-start --loose-skip-replica-start
+        --loose-mysqlx=OFF --skip-log-bin --event-scheduler=DISABLED --loose-skip-slave-start --loose-skip-replica-start \
+        --loose-federated
       status=0 pid=$(cat "$work/pid")
-      { echo 'FLUSH PRIVILEGES;'; cat; } | mysql -S "$work/socket" -u root || status=$?
+      ask() { mysql -S "$work/socket" -u root --default-character-set=utf8mb4 --batch --raw --skip-column-names; }
+      selected=$(printf %s "$1" | ask) || status=$?
+      { printf '%s\n' 'FLUSH PRIVILEGES;' "$selected"; cat; } | ask >/dev/null || status=$?
       kill "$pid"
       while [ -e "$work/pid" ]; do kill -0 "$pid" || [ ! -e "$work/pid" ]; sleep 0.1; done
       return "$status"
     }
   fi`;
+
+/** The SQL for the quoted name of the table or event in a row of `information_schema`. */
+function nameOf(kind: "table" | "event"): string {
+  const quoted = (column: string): string => `CHAR(96), REPLACE(${column}, CHAR(96), CHAR(96, 96)), CHAR(96)`;
+  return `CONCAT(${quoted(`${kind}_schema`)}, '.', ${quoted(`${kind}_name`)})`;
+}
+
+/**
+ * Drops the tables whose rows are on another server, since each may have its own address and password. MariaDB names an
+ * engine that it has not loaded only in the comment.
+ */
+const DROP_REMOTE_TABLES = String.raw`
+SET group_concat_max_len = 1000000;
+SET @drop = (SELECT IFNULL(CONCAT('DROP TABLE ', GROUP_CONCAT(${nameOf("table")})), 'DO 0')
+  FROM information_schema.tables
+  WHERE IFNULL(engine, table_comment) RLIKE '^(Unknown storage engine .)?(FEDERATED|SPIDER|CONNECT)');
+PREPARE dropping FROM @drop;
+EXECUTE dropping;
+DELETE FROM mysql.servers;`;
+
+/** The account `healthcheck` of the official image has no rights, and its password is among the files. */
+const ISOLATE_MARIADB = String.raw`
+    alone <<'SQL'${DROP_REMOTE_TABLES}
+UPDATE mysql.event SET status = 'DISABLED';
+UPDATE mysql.global_priv
+  SET Priv = JSON_SET(JSON_REMOVE(Priv, '$.auth_or'), '$.plugin', 'mysql_native_password', '$.authentication_string', 'invalid')
+  WHERE User <> 'healthcheck' AND Priv RLIKE '"authentication_string": ?"(?!invalid"|")';
+SQL`;
+
+/** An event would otherwise get the script's user as its definer. */
+const ISOLATE_MYSQL = String.raw`
+    alone "SELECT 'RESET REPLICA ALL;' FROM mysql.slave_master_info LIMIT 1;
+      SELECT CONCAT('ALTER DEFINER = ', QUOTE(LEFT(definer, CHAR_LENGTH(definer) - LOCATE('@', REVERSE(definer)))), '@',
+        QUOTE(SUBSTRING_INDEX(definer, '@', -1)), ' EVENT ', ${
+  nameOf("event")
+}, ' DISABLE;') FROM information_schema.events;
+      SELECT CONCAT('ALTER USER ', QUOTE(User), '@', QUOTE(Host), ' IDENTIFIED BY ', QUOTE(CONCAT('aA-', HEX(RANDOM_BYTES(14)))),
+        '; /*!80014 ALTER USER ', QUOTE(User), '@', QUOTE(Host), ' DISCARD OLD PASSWORD */;')
+        FROM mysql.user WHERE authentication_string <> '' AND plugin LIKE '%password' AND User NOT LIKE 'mysql.%'" <<'SQL'${DROP_REMOTE_TABLES}
+SQL`;
 
 /** The row of MariaDB. */
 export const MARIADB: Database = {
@@ -74,8 +119,13 @@ export const MARIADB: Database = {
   shell: `MYSQL_PWD=$password exec "$client" -u "$user" -D "$(setting "" MARIADB_DATABASE MYSQL_DATABASE)"`,
   // An empty password of root means that the image has chosen it by chance.
   resetPassword: `${STOPPED}
-    [ -e /var/lib/mysql/mysql ] || exit 0
     { reset "$user" "$password"; [ -z "$root_password" ] || reset root "$root_password"; } | alone`,
+  // A replica would take the place of production's at their source, since both have the same id.
+  isolateCopy: `${STOPPED}
+    rm -f /var/lib/mysql/*master*.info /var/lib/mysql/relay-log*.info
+    if command -v mariadbd >/dev/null; then${ISOLATE_MARIADB}
+    else${ISOLATE_MYSQL}
+    fi`,
   rotation: {
     acceptNext: `${IDENTIFY}\nidentify "$(hashed "$password") OR $(hashed "$next")"`,
     dropOld: `${IDENTIFY}\nidentify "$(hashed "$next")"`,

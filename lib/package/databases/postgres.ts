@@ -23,8 +23,8 @@ const ADMIN = String.raw`
   }`;
 
 /**
- * Defines `alone`, which runs each line of its input in the stopped server. Single-user mode checks no password. Without
- * exit_on_error, it exits with 0 after a failed statement. The script ends here if there is no database yet.
+ * Defines `alone DATABASE`, which runs each line of its input in the stopped server. Single-user mode checks no password.
+ * Without exit_on_error, it exits with 0 after a failed statement. The script ends here if there is no database yet.
  */
 const STOPPED = String.raw`
   if [ ! -e "$PGDATA/PG_VERSION" ]; then
@@ -35,7 +35,7 @@ const STOPPED = String.raw`
   fi
   chmod 700 "$PGDATA"
   alone() {
-    exec postgres --single -c exit_on_error=on -c log_min_error_statement=panic -c log_statement=none template1 >/dev/null
+    exec postgres --single -c exit_on_error=on -c log_min_error_statement=panic -c log_statement=none -- "$1" >/dev/null
   }`;
 
 /** Deletes what `cell db upgrade` leaves: the dump, and the folders of other versions. One may be a mount point. */
@@ -52,6 +52,19 @@ const DELETE_OTHER_VERSIONS = String.raw`
       done
     done
   fi`;
+
+/**
+ * Takes the addresses and logins from the foreign servers of the databases that the file `$databases` lists in the format
+ * of COPY. Their tables and views stay, and fail. With a mapping, a server without an address would be this one.
+ */
+const CUT_FOREIGN_SERVERS = String.raw`
+  while IFS= read -r database; do
+    (alone "$(printf %b "$database")") <<'SQL'
+UPDATE pg_catalog.pg_foreign_server SET srvoptions = NULL
+DO $$ DECLARE one record; BEGIN FOR one IN TABLE pg_catalog.pg_user_mappings LOOP \
+EXECUTE format('DROP USER MAPPING FOR %I SERVER %I', one.usename, one.srvname); END LOOP; END $$
+SQL
+  done <"$databases"`;
 
 /** The row of PostgreSQL. */
 export const POSTGRES: Database = {
@@ -80,16 +93,20 @@ export const POSTGRES: Database = {
   shell: "exec psql -v ON_ERROR_STOP=1",
   resetPassword: String.raw`${STOPPED}
     printf 'ALTER ROLE %s PASSWORD %s\nDROP ROLE IF EXISTS ${STAND_IN_ROLE}\n' \
-      "$(quoted '"' "$PGUSER")" "$(quoted "'" "$password")" | alone`,
+      "$(quoted '"' "$PGUSER")" "$(quoted "'" "$password")" | alone template1`,
   // The lock file names a process of production. A subscription that kept the name of its slot would drop
-  // production's slot when it is dropped.
+  // production's slot when it is dropped. The limit -2 marks a database that is half dropped.
   isolateCopy: String.raw`${STOPPED}${DELETE_OTHER_VERSIONS}
     rm -f "$PGDATA/postmaster.pid"
     settings=$PGDATA/postgresql.auto.conf
     touch "$settings"
-    sed -i -E '/^(archive_(mode|command|library)|cron\.launch_active_jobs)[ =]/d' "$settings"
+    sed -i -E '/^(archive_(mode|command|library)|primary_conninfo|cron\.launch_active_jobs)[ =]/d' "$settings"
     printf '\n%s' "archive_mode = 'off'" "archive_command = 'true'" "cron.launch_active_jobs = 'off'" '' >>"$settings"
-    echo "UPDATE pg_subscription SET subenabled = false, subslotname = NULL, subconninfo = ''" | alone`,
+    databases=$(mktemp)
+    printf '%s\n' "UPDATE pg_subscription SET subenabled = false, subslotname = NULL, subconninfo = ''" \
+      "UPDATE pg_authid SET rolpassword = NULL" \
+      "COPY (SELECT datname FROM pg_database WHERE datname <> 'template0' AND datconnlimit <> -2) TO '$databases'" |
+      alone template1${CUT_FOREIGN_SERVERS}`,
   rotation: {
     // A hash of MD5 has the name that the client believes to use. The role's settings of each database are copied.
     acceptNext: String.raw`${ADMIN}
