@@ -34,7 +34,7 @@ export function command(): AnyCommand {
         const { restorePlace } = await import("./restore_place.ts");
         return await restorePlace(/^s3:/i.test(file) ? file : resolve(file), options);
       }
-      const { json, yes, ...ofPlace } = options;
+      const { json, yes, withAccess, ...ofPlace } = options;
       if (Object.keys(ofPlace).length > 0) {
         throw new UsageError(
           `there is no folder ${file}. Mount its disk, or name the backup's s3://BUCKET/PREFIX`,
@@ -47,7 +47,7 @@ export function command(): AnyCommand {
           "FAILED_PRECONDITION",
           "its secrets are sealed. Give its key as CELL_BACKUP_KEY, or add --yes to restore all but the secrets",
         );
-      });
+      }, withAccess);
       warn(restored.warnings);
       if (eventsSetAside > 0) {
         warn([

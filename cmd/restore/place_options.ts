@@ -15,7 +15,7 @@ const S3_VARIABLE =
 export const ENV_FILE = "a file with the place's S3_ variables";
 
 /** The help of `--with-access`. */
-export const WITH_ACCESS = "with --at: also the grants that have ended since";
+export const WITH_ACCESS = "also the grants that may have ended since";
 
 /** The secrets of a place. */
 export interface PlaceSecrets {

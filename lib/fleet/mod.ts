@@ -123,6 +123,7 @@ export {
 } from "./agent_interfaces.ts";
 export { ownMachineLabels } from "./local_node_spec.ts";
 export { mergeRecordFiles, pinnedServicesIn } from "./record_file.ts";
+export { replaceGrants } from "./restored_grants.ts";
 export { sha256OfText } from "./sha256_of_text.ts";
 export type { FleetView } from "./fleet_view.ts";
 export { ACCESS_GRANT, type GrantVersion, hasHadGrants } from "./access_grants.ts";

@@ -72,7 +72,12 @@ export function mergeRecordFiles(from: string, path: string): void {
   // A much older record that follows a newer one in the file would count as its correction.
   const entries = [...added.entries, ...readRecordFile(path)?.entries ?? []]
     .map((entry) => ({ entry, clock: clockOf(entry) })).sort((one, other) => one.clock - other.clock);
-  replaceFile(path, encode(entries.map(({ entry }) => entry), headOf(added.cluster)));
+  writeRecordFile(path, { cluster: added.cluster, entries: entries.map(({ entry }) => entry) });
+}
+
+/** Replaces a file that no agent has open. */
+export function writeRecordFile(path: string, { cluster, entries }: StoredRecords): void {
+  replaceFile(path, encode(entries, headOf(cluster)));
 }
 
 /**

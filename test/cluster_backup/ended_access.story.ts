@@ -45,3 +45,26 @@ test.skipIf(lacksSsh())("a removed or narrowed grant comes back only with --with
   expect((await last.ok([...restore, "--with-access"], { env: KEY })).stderr).toContain("because of --with-access");
   expect(await peopleOf(last)).toEqual(["ann", "bob", "cid"]);
 }, 5 * MINUTE);
+
+test.skipIf(lacksSsh())("a node's file brings its grants back only with --with-access", async () => {
+  await using machines = TestCluster.ofHomes({ old: {}, next: {} });
+  const [old, next] = machines.nodes as [ClusterNode, ClusterNode];
+  using ssh = SshServer.of(old, { asksCell: true });
+  const file = join(old.folder, "old.backup");
+  const restore = async (node: ClusterNode, ...options: string[]): Promise<[string[], string | undefined]> => {
+    const { stderr } = await node.ok(["restore", file, ...options]);
+    await node.up();
+    const people = await peopleOf(node);
+    await node.ok(["down"]);
+    return [people, /the access of (.*) may have ended/.exec(stderr)?.[1]];
+  };
+  await old.up();
+  for (const name of ["ann", "bob"]) await old.ok(["access", "add", name, "--key", ssh.newKey(name), "--can", "admin"]);
+  await old.ok(["backup", file, "--keys"]);
+  await old.ok(["access", "rm", "ann"]);
+  await old.ok(["down"]);
+
+  expect(await restore(old)).toEqual([["bob"], "ann"]);
+  expect(await restore(next)).toEqual([[], "ann and bob"]);
+  expect(await restore(next, "--with-access")).toEqual([["ann", "bob"], undefined]);
+}, 5 * MINUTE);

@@ -1,8 +1,9 @@
 import { readdirSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { CellError, orElse } from "../../base/mod.ts";
+import { basename, join, resolve } from "node:path";
+import { CellError, nameList, orElse } from "../../base/mod.ts";
 import { removeTree } from "../../data/changes/mod.ts";
-import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import { replaceGrants } from "../../fleet/mod.ts";
+import { type Claim, claimName, home, nameOwners, NUCLEUS, recordsFile } from "../../host/home/mod.ts";
 import { migrateHome } from "../../migration/mod.ts";
 import { type DataSettings, dataSettings, packageManifest } from "../../package/mod.ts";
 import { noteRevision } from "../../store/identity/mod.ts";
@@ -34,7 +35,7 @@ export interface RestoredBackup {
   readonly replaced: string | undefined;
   /** The number of queued events and dead letters that now exist only in the replaced files. */
   readonly eventsSetAside: number;
-  /** One line for each file that was not migrated, and each service that may not start from its restored files. */
+  /** One line for each file that was not migrated, each service that may not start, and the access that is left out. */
   readonly warnings: readonly string[];
 }
 
@@ -45,11 +46,12 @@ const STORE = "consensus";
  * Restores a backup into this home, and moves the replaced files to a subfolder. Stores that the backup lacks are
  * unchanged. After an interruption, the agent starts with either the old home or the new one. Throws, without changing
  * anything, FAILED_PRECONDITION while the agent or a deployed service runs, and DATA_LOSS if the file is not an intact
- * backup. `keyOf` is called if the secrets in the file need the backup's key.
+ * backup. `keyOf` is called if the secrets in the file need the backup's key. The file's grants come back only `withAccess`.
  */
 export async function restoreBackup(
   path: string,
   keyOf: SecretsKey = () => Promise.resolve(undefined),
+  withAccess = false,
 ): Promise<RestoredBackup> {
   const file = resolve(path);
   try {
@@ -57,7 +59,7 @@ export async function restoreBackup(
       throw new CellError("INVALID_ARGUMENT", "there is no file of this name");
     }
     await checkBackup(file);
-    return await whileIdle(() => restore(file, keyOf));
+    return await whileIdle(() => restore(file, keyOf, withAccess));
   } catch (error) {
     throw failedAttempt(`restoring ${file} in ${home()}`, error);
   }
@@ -104,13 +106,20 @@ async function replaceWith<T>(
   return { filled, hasData: stores.includes(DATA), replaced: runToEnd(replaceHome(folder.path)).replaced };
 }
 
-async function restore(file: string, keyOf: SecretsKey): Promise<RestoredBackup> {
+async function restore(file: string, keyOf: SecretsKey, withAccess: boolean): Promise<RestoredBackup> {
   const warnings: string[] = [];
   const { filled, hasData, replaced } = await replaceWith(async (stage) => {
     const unpacked = await unpackBackup(file, stage);
     await migrateHome(stage, (line) => warnings.push(line));
     warnings.push(...await takeSecrets(stage, keyOf));
     lockVariables(stage);
+    const people = withAccess ? [] : replaceGrants(join(stage, basename(recordsFile())), recordsFile());
+    if (people.length > 0) {
+      warnings.push(
+        `the access of ${nameList(people)} may have ended since, and is left out unless another node still has it. ` +
+          "To bring it back, use cell access add, or restore --with-access",
+      );
+    }
     return { ...unpacked, services: servicesIn(stage), kept: keptServicesIn(stage) };
   });
   const { node, createdAt, marksDoubts, doubts, services, kept } = filled;
