@@ -30,6 +30,7 @@ import { DelegationAdapter } from "./delegation_adapter.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
+import { holdDuringUpgrade } from "./hold_during_upgrade.ts";
 import { lazyPart } from "./lazy_part.ts";
 import { findInheritance, NodeWorkers } from "./node_workers.ts";
 import { NotifyAdapter } from "./notify_adapter.ts";
@@ -87,8 +88,7 @@ export class AgentParts {
     const node = new AgentService(local, agent);
     const cluster = this.cluster = this.#createCluster();
     const { fleet, leases } = this.kept = new FleetWiring({
-      isUpgrading: async () =>
-        existsSync(join(home(), "upgrade/lock")) && (await import("../upgrade/mod.ts")).isUpgrading(),
+      isUpgrading: isUpgradeLocked,
       local,
       node,
       images,
@@ -153,7 +153,10 @@ export class AgentParts {
       log,
     });
     this.expiry = new StageExpiry(new TermsStore(fleet), fleet, options.expireCommand, log);
-    const handlers = roleHandlers(AGENT_SCHEMA, this.#createHandlers(node));
+    const handlers = holdDuringUpgrade(roleHandlers(AGENT_SCHEMA, this.#createHandlers(node)), {
+      isUpgrading: async () => this.kept.adopter.isUpgrading || await isUpgradeLocked(),
+      isKept: (service) => fleet.isKept(service),
+    });
     this.handlers = [recordingRequests(handlers, (change) => this.history.recordChange(change))];
   }
 
@@ -338,4 +341,8 @@ export class AgentParts {
       rolesRenewed,
     });
   }
+}
+
+async function isUpgradeLocked(): Promise<boolean> {
+  return existsSync(join(home(), "upgrade/lock")) && (await import("../upgrade/mod.ts")).isUpgrading();
 }
