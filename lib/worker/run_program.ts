@@ -50,11 +50,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const settings = settingsOf(opened);
   const site = settings.http && siteAdvice(opened, settings.http);
   const container = await openContainer(opened, "instance", note);
-  const pgdata = container?.secrets["PGDATA"];
-  if (pgdata !== undefined) {
-    const { assertUpgradeLoaded } = await import("../package/databases/mod.ts");
-    assertUpgradeLoaded(manifest.service, dataDirectory(claim.name), pgdata);
-  }
+  const afterStart = container && settings.isTcp ? await prepareDatabase(opened, container.secrets) : undefined;
   if (container !== undefined) children.watchLines((text) => container.observe(text));
   const isSandboxed = process.env[SANDBOX_VARIABLE] !== undefined;
   const filters = { isSandboxed, hasOpenFiles: worker.interceptor !== undefined };
@@ -64,6 +60,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   return await serveProgram(schema, claim, note, { ...serving, site }, {
     settings,
     container,
+    afterStart,
     serveSite,
     interceptor: worker.interceptor,
     entry: !hasEntry || container ? undefined : {
@@ -85,6 +82,18 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     failureAdvice: () => advice === undefined ? "" : `. ${advice}`,
     flushOutput: () => children.flush(),
   });
+}
+
+/** Throws if a database must not start yet. Returns the command that it needs after its start, if any. */
+async function prepareDatabase(
+  { manifest }: Package,
+  variables: Record<string, string>,
+): Promise<string[] | undefined> {
+  const { assertUpgradeLoaded, databaseOf, resumedRotationCommand } = await import("../package/databases/mod.ts");
+  const { service } = manifest;
+  if (variables["PGDATA"] !== undefined) assertUpgradeLoaded(service, dataDirectory(service), variables["PGDATA"]);
+  const database = databaseOf(manifest);
+  return database && resumedRotationCommand(database, Object.keys(variables));
 }
 
 /** If the working directory shows another release, the command names its files by their paths in the package. */

@@ -11,7 +11,7 @@ export { REDIS } from "./redis.ts";
 export { withMajor } from "./image_names.ts";
 export { isRotationStep, passwordSecretOf, placesOfPassword } from "./password_secret.ts";
 export { UPGRADE_ROOT, UPGRADE_SCRIPTS } from "./postgres_upgrade.ts";
-export { rotationCommand, scriptCommand } from "./script_command.ts";
+export { resumedRotationCommand, rotationCommand, scriptCommand } from "./script_command.ts";
 export { sqliteCommand } from "./sqlite.ts";
 export { databaseOf, DATABASES } from "./table.ts";
 export { assertUpgradeLoaded } from "./unfinished_upgrade.ts";

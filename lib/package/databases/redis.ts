@@ -1,7 +1,6 @@
-import { type Database, nextSecretOf } from "./database.ts";
+import type { Database } from "./database.ts";
 
 const SECRET = "REDIS_APP_PASSWORD";
-const NEXT = nextSecretOf(SECRET);
 
 /** The row of Redis. It takes its password from its command at each start. */
 export const REDIS: Database = {
@@ -13,13 +12,7 @@ export const REDIS: Database = {
   volume: "/data",
   secret: SECRET,
   // Redis erases its arguments when it starts. With {secret:NAME}, the container's launcher would keep showing them.
-  // The end gives it both passwords if it restarts during a change of the password.
-  command: [
-    "sh",
-    "-c",
-    `exec redis-server --appendonly yes --appendfsync always --requirepass "$${SECRET}" ` +
-    `\${${NEXT}:+--user default on ">$${SECRET}" ">$${NEXT}" "~*" "&*" +@all}`,
-  ],
+  command: ["sh", "-c", `exec redis-server --appendonly yes --appendfsync always --requirepass "$${SECRET}"`],
   env: [{ name: "REDISCLI_AUTH" }],
   // Without -e, it exits with 0 also if Redis answers that it cannot write to its disk.
   check: ["redis-cli", "-e", "ping"],

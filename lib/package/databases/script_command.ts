@@ -42,3 +42,13 @@ export function rotationCommand(
   const lines = [`next=$${nextSecretOf(secret)}`, ...step === "dropOld" ? [tellCheck] : []];
   return scriptCommand(database, [...lines, database.rotation[step]].join("\n"), secret);
 }
+
+/**
+ * Returns the command that a server needs after a start in the middle of a change of its password, because its files have
+ * no password. Undefined for other servers, and if the service's `secrets` show no such change.
+ */
+export function resumedRotationCommand(database: Database, secrets: readonly string[]): string[] | undefined {
+  const secret = secrets.find((name) => secrets.includes(nextSecretOf(name)));
+  if (secret === undefined || database.resetPassword !== undefined) return undefined;
+  return rotationCommand(database, "acceptNext", secret);
+}

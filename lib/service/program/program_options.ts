@@ -19,6 +19,8 @@ export interface ProgramOptions extends TunnelsOptions, Pick<ChildOptions, "inte
   readonly settings: ProgramSettings;
   /** The TypeScript entry; undefined for a foreign program and for a static site. */
   readonly entry: ProgramEntry | undefined;
+  /** A command that runs in the container until it succeeds, before the program is ready. After 10 s the start goes on. */
+  readonly afterStart?: readonly string[] | undefined;
   /** Where the command and the static files are found. */
   readonly filesFolder: string;
   /** See `HttpOptions.assetFolder`. */

@@ -24,6 +24,8 @@ import { PROVEN_VARIABLE } from "../agent_api/mod.ts";
 const LISTEN_MS_MAX = 100 * MS;
 /** How long a restart waits for the health command of a release that has passed it before. */
 const PROVEN_WAIT_MS_MAX = 30 * SECOND;
+/** How long a start tries `ProgramOptions.afterStart`. */
+const AFTER_START_MS_MAX = 10 * SECOND;
 
 /** A program that is ready. */
 export interface StartedProgram extends Front {
@@ -90,7 +92,7 @@ export async function startProgram(
     const ofPort = options.mustListen && checked() === port && !isServer
       ? await listenerFront(tree)
       : await frontOf(exports, checked(), options, log);
-    const front = await withHealthCommand(ofPort, port, options);
+    const front = await withHealthCommand(await withAfterStart(ofPort, options), port, options);
     await untilReady(front, child, checked(), errors, options);
     return front;
   };
@@ -124,6 +126,24 @@ async function listenerFront(tree: ProcessTree): Promise<Front> {
     "If that is intended, stop the service before the deploy";
   const check = (): Promise<string | undefined> => Promise.resolve(openPorts(tree).length > 0 ? undefined : problem);
   return { handlers: {}, check, laterCheck: () => Promise.resolve(undefined) };
+}
+
+/** Adds `ProgramOptions.afterStart` to the check of a front's start. */
+async function withAfterStart(front: Front, { afterStart: command, container }: ProgramOptions): Promise<Front> {
+  if (command === undefined) return front;
+  const { HealthCommand } = await import("./health_command.ts");
+  const settings = { command, intervalMs: Infinity, timeoutMs: AFTER_START_MS_MAX, retries: 1, isAwaited: true };
+  const { duringStart } = new HealthCommand(
+    settings,
+    () => container!.joined().launch(command, {}),
+    AFTER_START_MS_MAX,
+  );
+  const { check, laterCheck = check } = front;
+  return {
+    ...front,
+    check: async (signal, onStatus) => await check?.(signal, onStatus) ?? await duringStart(signal),
+    laterCheck: async (signal, onStatus) => await laterCheck?.(signal, onStatus),
+  };
 }
 
 /** Adds `[cell.health] command` to the checks of a front. The program is ready when both pass. */
