@@ -22,6 +22,14 @@ test.skipIf(lacksShop())("a failed load goes back, an interrupted one goes on, a
     INSERT INTO orders (item) SELECT md5(n::text) || 'ä' FROM generate_series(1, 50000) n;
     CREATE ROLE reader; CREATE DATABASE archive OWNER reader; ${OUTDATED};`,
   );
+  await shop.ok([
+    "exec",
+    "shop-postgres",
+    "--",
+    "sh",
+    "-c",
+    `echo "timezone = 'Asia/Tokyo'" >>"$PGDATA/postgresql.conf"`,
+  ]);
   const upgrade = ["db", "upgrade", "--to", "18"];
 
   expect((await shop.cell(["db", "upgrade", "--to", "14"])).stderr).toContain("it is 15 already");
@@ -44,6 +52,7 @@ test.skipIf(lacksShop())("a failed load goes back, an interrupted one goes on, a
   await shop.ok(upgrade);
   await shop.query("INSERT INTO orders (item) VALUES ('new')");
   expect(await shop.query(STATE)).toBe("18,50001,50001");
+  expect(await shop.query("SHOW timezone")).toBe("Asia/Tokyo");
   expect(await shop.query("SELECT datdba::regrole::text FROM pg_database WHERE datname = 'archive'")).toBe("reader");
   expect((await shop.ok(upgrade)).stderr).toContain("it is PostgreSQL 18 already");
   expect((await shop.ok(["exec", "shop-postgres", "--", "find", "/var/lib/postgresql", "-name", "dump.sql"])).stdout)

@@ -49,7 +49,8 @@ export const UPGRADE_SCRIPTS = {
 
   /**
    * The file in the new folder keeps the image from making an empty database there, until the full one replaces it. The
-   * dump drops and makes the role that loads it, which would fail. `read` shows that psql got all of it.
+   * dump drops and makes the role that loads it, which would fail. `read` shows that psql got all of it. The settings
+   * of the old `postgresql.conf` go along, except those that would lead back to the old folder.
    */
   load: String.raw`options=$(cat)${SERVER}
     ${FIND_WORK}
@@ -61,6 +62,7 @@ export const UPGRADE_SCRIPTS = {
     trap 'pg_ctl stop --silent -m immediate -D "$new" 2>/dev/null || :; rm -rf "$new"' EXIT
     eval "initdb --username \"\$PGUSER\" --auth trust --no-sync $POSTGRES_INITDB_ARGS \"\$new\"" >/dev/null
     cp "$old/pg_hba.conf" "$old/pg_ident.conf" "$old/postgresql.auto.conf" "$new"
+    sed -E '/^[[:space:]]*(#|$|(data_directory|hba_file|ident_file)[[:space:]=])/d' "$old/postgresql.conf" >>"$new/postgresql.conf"
     serve "$new"
     role=$(psql -XAtd postgres -c 'SELECT quote_ident(current_user)')
     head=$(grep -anm 1 '^\\connect' "$work/dump.sql" | cut -d: -f1)
