@@ -70,6 +70,8 @@ export interface DeployPort {
    * or a first release would get such a person's secrets or files. Throws PERMISSION_DENIED for what such a release may not have.
    */
   confine(request: KeepRequest): Promise<KeepRequest>;
+  /** Throws PERMISSION_DENIED if a limited person releases an image that may be another application's. */
+  assertOwnImages(sha256: string): Promise<void>;
   /** Returns the confined form of an earlier release's package. Fetches the package. Throws like `confine`. */
   confineEarlier(service: string, sha256: string): Promise<string>;
   /** Whether the first release of a name would get a limited person's secrets or files. */

@@ -105,6 +105,7 @@ export class DesiredStateEditor {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     const species = await deploys.inspect(asked);
     const check = await deploys.ruleCheck(service, sha256);
+    await deploys.assertOwnImages(sha256);
     if (isLimited) await this.#confineRunning(asked, untilMs);
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
+import type { KeptService } from "../../lib/service/agent_api/mod.ts";
 import {
   asNormalUser,
   type ClusterNode,
@@ -233,6 +234,19 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     ['[cell.http]\nhosts = ["*.test"]', "would get a certificate for a host"],
   ])("a deploy with %j is refused", async (settings, why) => {
     expect(await refusal(settings)).toContain(why);
+  });
+
+  test("runs an image of the nodes only after it has sent that itself", async () => {
+    busyboxImage(join(laptop.folder, "crate-image"));
+    write("shop/crate", "attic", 'image = "oci:../../crate-image"\ncommand = ["sleep", "1d"]', "");
+    await ok("vps", "deploy shop/crate --observe=0s");
+    const [release] = (await vps.ask<KeptService>("kept", "crate")).releases;
+    await ok("vps", "rm crate");
+    using session = new RawSession(ssh, "ann");
+    const keeping = session.agent().call("keep", [{ service: "crate", package: release!.package, mode: "deploy" }]);
+    await expect(keeping).rejects.toThrow("this key has not sent, built or pulled the image");
+    await ok("ann", "deploy shop/crate --observe=0s");
+    await ok("ann", "rm crate");
   });
 
   test("commands, before_release and images have the same network, and sites, uses and data work", async () => {

@@ -2,12 +2,19 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { amended, backoffMs, CellError, MINUTE, nameList, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { type Platform, summaryOf } from "../../image/format/mod.ts";
+import type { Descriptor, Image, Platform } from "../../image/format/mod.ts";
 import type { PullOptions } from "../../image/pull/mod.ts";
-import { type BlobSource, buildsFolder, fetchBlob, pruneImages, unpackedImage } from "../../image/store/mod.ts";
+import {
+  type BlobSource,
+  buildsFolder,
+  fetchBlob,
+  pruneImages,
+  surveyStored,
+  unpackedImage,
+} from "../../image/store/mod.ts";
 import { digestsOf, imagesOf, REGISTRY_LOGIN_SECRET, type ReleaseImage } from "../../package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import type { ImageBlob, ImageProgress, ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
+import type { ImageBlob, ImageProgress, ImageRequest } from "../../service/agent_api/mod.ts";
 import type { NodeBuilds, NodeBuildsOptions } from "./node_builds.ts";
 import { credentialsFor, registryOf } from "./registry_login.ts";
 
@@ -65,8 +72,8 @@ export class NodeImages {
     return isConfined ? this.options.closedNetworks() : undefined;
   }
 
-  /** See `ImagesApi.resolveImage`. */
-  async resolve(request: Omit<ReleaseImage, "digest">): Promise<ImageSummary> {
+  /** See `ImagesApi.resolveImage` and `Sources.mayReuse`. */
+  async resolve(request: Omit<ReleaseImage, "digest">, mayReuse?: (digest: string) => boolean): Promise<Image> {
     const { reference } = request;
     if (registryOf(reference) === undefined) {
       throw new CellError("INVALID_ARGUMENT", `resolving ${reference}: an agent reads no local image for a caller`);
@@ -76,10 +83,22 @@ export class NodeImages {
     const closed = this.closedFor(request);
     const options = { folder: home(), credentials, closed, peers: this.options.peers(), signal: this.#closed.signal };
     try {
-      return summaryOf(await this.#withRoom(() => resolveImage(reference, options)));
+      return await this.#withRoom(() => resolveImage(reference, { ...options, mayReuse }));
     } catch (error) {
       throw withLoginAdvice(toCellError(error), request);
     }
+  }
+
+  /** Returns the documents that a node of this platform reads to run an image; undefined unless the cluster has all. */
+  async documentsOf(digest: string, platform: Platform): Promise<Descriptor[] | undefined> {
+    const { fetchDocuments } = await import("../../image/pull/mod.ts");
+    try {
+      await fetchDocuments(digest, [platform], { peers: this.options.peers(), origin: undefined }, this.#closed.signal);
+    } catch (error) {
+      if (toCellError(error).code !== "NOT_FOUND") throw error;
+    }
+    const { documents, missing } = surveyStored(digest, [platform]);
+    return missing.length === 0 ? documents : undefined;
   }
 
   /** Makes an image ready to run. Throws like `pullImage`. */

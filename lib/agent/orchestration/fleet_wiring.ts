@@ -39,6 +39,7 @@ import { StandInSockets } from "./species/stand_in_sockets.ts";
 import { readBlob } from "../../image/store/mod.ts";
 import { roleOf } from "../../package/mod.ts";
 import type { NodeImages } from "../images/mod.ts";
+import { askForProof, ImageProofs } from "./images/image_proofs.ts";
 import { ImagesService } from "./images/images_service.ts";
 import { KeptImages } from "./images/kept_images.ts";
 import { FailoverWait } from "./orders/failover_wait.ts";
@@ -131,6 +132,11 @@ export class FleetWiring {
     this.#monitor = new SpeciesMonitor(local, cluster, fleet, this.#standIns, log);
     this.#species = new SpeciesService(local, cluster, fleet, this.#monitor, heldBack);
     this.images = new KeptImages(fleet, artifacts, options.images);
+    const proofs = new ImageProofs({
+      images: options.images,
+      askPeers: (key, digest) => askForProof(cluster, key, digest),
+      releasedDigests: (service) => this.images.digestsOf(service),
+    });
     this.sites = new SitesService(local, fleet, cluster, log);
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
     const takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
@@ -141,14 +147,14 @@ export class FleetWiring {
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
       wake: async (node, name) => await cluster.network?.remoteNodes.agentOf(node).wake(name),
     });
-    const deploys = new DeployChecks(local, cluster, fleet, artifacts, host.files);
+    const deploys = new DeployChecks(local, cluster, fleet, artifacts, host.files, proofs);
     const assertMayStart = (service: string, sha256: string | undefined): void =>
       new TermsStore(fleet).assertMayStart(service, () => packagedAppOf(service, sha256));
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases, assertMayStart });
     this.adopter = new Adopter({ local, cluster, fleet, editor, artifacts, takeover, heldBack, log });
     const merger = new SecretMerger(fleet, this.editor, log);
     this.secrets = new SecretsService(local, this);
-    this.handlers = this.#createHandlers(deploys, merger);
+    this.handlers = this.#createHandlers(deploys, merger, proofs);
 
     for (const part of [scaled, merger, leases, this.#monitor, this.images, this.adopter]) {
       fleet.subscribe({ onDesiredState: (service) => part.review(service) });
@@ -160,6 +166,7 @@ export class FleetWiring {
       keptChanges: (caller, sha256, base) => artifacts.servePackage(caller.node, sha256, base),
       errorPage: (_caller, service) => local.sites.errorPage(service),
       imageBlob: (_caller, digest, offset) => readBlob(digest, offset),
+      hasImageProof: (_caller, key, digest) => proofs.has(key, digest),
       sealedFile: (caller, id) => artifacts.manager.serveFile(id, caller.node),
     });
   }
@@ -190,7 +197,7 @@ export class FleetWiring {
     return this.#service.kept(service);
   }
 
-  #createHandlers(deploys: DeployChecks, merger: SecretMerger): object[] {
+  #createHandlers(deploys: DeployChecks, merger: SecretMerger, proofs: ImageProofs): object[] {
     const { fleet, editor, failover, options: { local, node, cluster, heldBack } } = this;
     const { deployed } = local.supervisor;
     const isHere = (name: string): boolean => deployed.get(name) !== undefined;
@@ -234,7 +241,7 @@ export class FleetWiring {
       this.secrets,
       new GeneratedSecretsService(local, this, this.secrets),
       new DatabasesService(local, this),
-      new ImagesService(this.options.images, this.images, fleet),
+      new ImagesService(this.options.images, this.images, fleet, proofs),
       new PreviewService(local, node, this),
     ];
   }

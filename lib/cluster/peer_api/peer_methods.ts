@@ -257,6 +257,15 @@ export const PEER_METHODS = {
     result: bytes(1 * MIB),
     resultStream: true,
   },
+  /** Whether the limited ssh key with this fingerprint has proved on this node that it has a document of an image. */
+  hasImageProof: {
+    since: "0.5.0",
+    from: "agent",
+    params: [{ name: "key", type: name }, { name: "digest", type: name }],
+    result: boolean,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
   /**
    * Returns a file of a service's encrypted settings; empty if this node lacks it. If the caller may read the settings,
    * the file includes a key for it.

@@ -3,7 +3,7 @@ import { type Image, parseImageReference, type PlatformImage, PLATFORMS } from "
 import { openLocalImage, openRegistry } from "../sources/mod.ts";
 import { assertRoom, type BlobSource, fetchBlob, hasBlob, holdStore } from "../store/mod.ts";
 import { failedAt } from "./failed_at.ts";
-import { fetchDocuments } from "./fetch_documents.ts";
+import { fetchDocuments, type Sources } from "./fetch_documents.ts";
 import { missingBytes } from "./needed_room.ts";
 
 /** The options of `resolveImage`. */
@@ -16,6 +16,8 @@ export interface ResolveOptions {
   readonly closed?: readonly string[] | undefined;
   /** The other nodes, which are asked first for the documents of an image that is named by its digest. @default [] */
   readonly peers?: readonly BlobSource[];
+  /** See `Sources.mayReuse`. */
+  readonly mayReuse?: Sources["mayReuse"];
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -24,7 +26,7 @@ export interface ResolveOptions {
  * could get them later. Throws UNAUTHENTICATED if the registry wants a login or another one.
  */
 export async function resolveImage(text: string, options: ResolveOptions): Promise<Image> {
-  const { folder, credentials, closed, peers = [], signal } = options;
+  const { folder, credentials, closed, peers = [], mayReuse, signal } = options;
   const reference = parseImageReference(text);
   assert(reference.kind !== "dockerfile", "a Dockerfile is built, not resolved");
   try {
@@ -34,7 +36,7 @@ export async function resolveImage(text: string, options: ResolveOptions): Promi
       : await openLocalImage(reference, folder);
     // A registry may have deleted an image since its tag has moved.
     const sources = { origin, ...reference.kind === "registry" && reference.digest !== undefined && { peers } };
-    const image = await fetchDocuments(await origin.resolve(signal), PLATFORMS, sources, signal);
+    const image = await fetchDocuments(await origin.resolve(signal), PLATFORMS, { ...sources, mayReuse }, signal);
     return reference.kind === "registry"
       ? image
       : { ...image, platforms: await importLayers(image, origin.blobs, signal) };

@@ -1,11 +1,15 @@
 import { afterEach, expect, test } from "bun:test";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInHome, rejection } from "../../../base/testing/mod.ts";
-import { MockRegistry, writeLayout } from "../../../image/testing/mod.ts";
+import { digestOf, OCI_TYPES, surveyImage } from "../../../image/format/mod.ts";
+import { resolveImage } from "../../../image/pull/mod.ts";
+import { blobFile, MockRegistry, writeLayout } from "../../../image/testing/mod.ts";
 import { buildPackage, derivePackage, packageManifest } from "../../../package/mod.ts";
 import { asLimitedPerson } from "../../../service/testing/mod.ts";
 import { NodeImages } from "../../images/mod.ts";
+import { actingPerson } from "../../../service/people/mod.ts";
+import { ImageProofs } from "./image_proofs.ts";
 import { ImagesService } from "./images_service.ts";
 
 const images = new NodeImages({
@@ -17,13 +21,24 @@ const images = new NodeImages({
   makeRoom: () => Promise.resolve(),
   log() {},
 });
-const agent = new ImagesService(images, Object({ holdPackage() {} }), Object({}));
+let proofs: ImageProofs;
+let ofPeer: ImageProofs;
+let released: string[];
+let agent: ImagesService;
 let folder: string;
 let digest: string;
 let registry: MockRegistry;
 eachInHome((path) => {
   digest = writeLayout(folder = path, { layers: [] });
   registry = new MockRegistry(folder);
+  released = [];
+  ofPeer = new ImageProofs(Object({}));
+  proofs = new ImageProofs({
+    images,
+    askPeers: (key, digest) => [Promise.reject(new Error("a node is down")), Promise.resolve(ofPeer.has(key, digest))],
+    releasedDigests: () => Promise.resolve(released),
+  });
+  agent = new ImagesService(images, Object({ holdPackage() {} }), Object({}), proofs);
 });
 afterEach(() => registry[Symbol.dispose]());
 
@@ -69,4 +84,74 @@ test("a limited person learns only the digests of their own services", async () 
   const ask = (own: string) => asLimitedPerson(own, () => agent.packageImages(own, sha256));
   expect((await ask("orders")).images).toMatchObject([{ digest }]);
   expect((await rejection(ask("blog"))).code).toBe("PERMISSION_DENIED");
+});
+
+/** Whether the key of `orders` may release the image `digest`. */
+async function mayRelease(): Promise<boolean> {
+  const sha256 = await packageOfImage(true);
+  return await asLimitedPerson("orders", () => proofs.assertProved(actingPerson()!, sha256)).then(
+    () => true,
+    (error) => {
+      expect(error.code).toBe("PERMISSION_DENIED");
+      return false;
+    },
+  );
+}
+
+/** Sends bytes as the blob `named`, if the agent asks the key of `own` for it. */
+function upload(own: string, bytes: Uint8Array, named = digestOf(bytes)): Promise<void> {
+  return asLimitedPerson(own, async () => {
+    if (await agent.blobOffset(named) === null) return;
+    await agent.storeBlob({ digest: named, size: bytes.length }, 0, new Blob([bytes.slice()]).stream());
+  });
+}
+
+/** Has an admin store the registry's image, and returns its documents. */
+async function storeAsAdmin(): Promise<Uint8Array[]> {
+  await Array.fromAsync(agent.resolveImage({ service: "bank", reference: registry.reference }));
+  const read = (one: string): Uint8Array => readFileSync(blobFile(folder, one));
+  return surveyImage(digest, read).documents.map((one) => read(one.digest));
+}
+
+test("a limited key runs a stored image only after it has sent the documents itself", async () => {
+  const documents = await storeAsAdmin();
+  expect(await mayRelease()).toBe(false);
+  for (const bytes of documents) await upload("blog", bytes);
+  for (const bytes of documents) await upload("orders", Buffer.from("{}"), digestOf(bytes));
+  expect(await mayRelease()).toBe(false);
+  for (const bytes of documents) await upload("orders", bytes);
+  expect(await mayRelease()).toBe(true);
+});
+
+test("an index of the key's own does not prove the manifest that it names", async () => {
+  const [manifest] = await storeAsAdmin();
+  const manifests = [{ mediaType: OCI_TYPES.manifest, digest, size: manifest!.length }];
+  const index = Buffer.from(JSON.stringify({ schemaVersion: 2, manifests }));
+  await upload("orders", index);
+  digest = digestOf(index);
+  expect(await mayRelease()).toBe(false);
+});
+
+test("a proof on another node counts, and the service's present image needs none", async () => {
+  const documents = await storeAsAdmin();
+  released = [digest];
+  expect(await mayRelease()).toBe(true);
+  released = [];
+  ofPeer.add("orders", documents.map((bytes) => ({ digest: digestOf(bytes) })));
+  expect(await mayRelease()).toBe(true);
+});
+
+test("the store does not stand in for a registry that has to prove an image", async () => {
+  await storeAsAdmin();
+  const pinned = `${registry.reference}@${digest}`;
+  const request = { service: "orders", reference: pinned };
+  const ask = () => asLimitedPerson("orders", () => Array.fromAsync(agent.resolveImage(request)));
+  expect((await rejection(ask())).message).toContain("is not on the internet");
+  released = [digest];
+  expect(await ask()).toMatchObject([{ digest }]);
+
+  const anew = () => resolveImage(pinned, { folder, mayReuse: () => false });
+  expect((await anew()).documents).toHaveLength(2);
+  registry.intercept = () => new Response("{}");
+  expect((await rejection(anew())).message).toContain("has sent other bytes");
 });

@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { answerWithin, CellError, eventsOf, isMachineTerm, MS } from "../../../base/mod.ts";
 import type { Fleet } from "../../../fleet/mod.ts";
-import { platformOf } from "../../../image/format/mod.ts";
-import { hasBlob, receivedBytes, renewBlob } from "../../../image/store/mod.ts";
+import { digestOf, DOCUMENT_BYTES_MAX, platformOf, summaryOf } from "../../../image/format/mod.ts";
+import { collectDocument } from "../../../image/sources/mod.ts";
+import { blobPath, hasBlob, receivedBytes, renewBlob, surveyStored } from "../../../image/store/mod.ts";
 import { imagesOfPackage, keepsData, packageManifest } from "../../../package/mod.ts";
 import { currentCall } from "../../../rpc/mod.ts";
 import type {
@@ -18,6 +19,7 @@ import type {
   PackageImages,
 } from "../../../service/agent_api/mod.ts";
 import type { NodeImages } from "../../images/mod.ts";
+import type { ImageProofs } from "./image_proofs.ts";
 import type { KeptImages } from "./kept_images.ts";
 import { actingPerson } from "../../../service/people/mod.ts";
 
@@ -32,17 +34,26 @@ export class ImagesService implements ImagesApi {
     private readonly images: NodeImages,
     private readonly kept: KeptImages,
     private readonly fleet: Fleet,
+    private readonly proofs: ImageProofs,
   ) {}
 
   async *resolveImage(request: ImageRequest): Stream<ImageSummary> {
-    yield await this.images.resolve({ ...request, isConfined: isLimited() });
+    const person = actingPerson();
+    const asked = { ...request, isConfined: person !== undefined };
+    const [, pinned = ""] = request.reference.split("@");
+    if (person === undefined || await this.proofs.isReleased(person, request.service, pinned)) {
+      return yield summaryOf(await this.images.resolve(asked));
+    }
+    const { key } = person.grant;
+    const image = await this.images.resolve(asked, (digest) => this.proofs.has(key, digest));
+    this.proofs.add(key, image.documents);
+    yield summaryOf(image);
   }
 
   async packageImages(service: string, sha256: string): Promise<PackageImages> {
     const person = actingPerson();
     await this.kept.holdPackage(service, sha256);
     const manifest = packageManifest(sha256);
-    // A person who knows a digest can run the image from the cluster's store.
     if (person?.owns(manifest.service) === false) {
       throw new CellError("PERMISSION_DENIED", `reading the images of ${service}: the package is another service's`);
     }
@@ -61,21 +72,28 @@ export class ImagesService implements ImagesApi {
     yield* this.#follow(digest, this.images.pull({ ...request, digest, isConfined: isLimited() }));
   }
 
-  blobOffset(digest: string): Promise<number | null> {
+  async blobOffset(digest: string): Promise<number | null> {
+    const key = actingPerson()?.grant.key;
     renewBlob(digest);
-    return Promise.resolve(hasBlob(digest) ? null : receivedBytes(digest));
+    if (!hasBlob(digest)) return receivedBytes(digest);
+    return key !== undefined && !this.proofs.has(key, digest) && await isDocument(digest) ? 0 : null;
   }
 
-  storeBlob(blob: ImageBlob, offset: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  async storeBlob(blob: ImageBlob, offset: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const key = actingPerson()?.grant.key;
+    // The store would not read the bytes of a blob that it has.
+    const mayProve = key !== undefined && offset === 0 && blob.size <= DOCUMENT_BYTES_MAX;
+    const whole = mayProve ? await collectDocument(bytes, "the blob") : undefined;
     let isRead = false;
-    return this.images.receive(blob, {
+    await this.images.receive(blob, {
       name: "the deploy",
       async *read(_digest, wanted) {
         if (isRead || wanted !== offset) throw new CellError("ABORTED", "its upload has to start anew. Deploy again");
         isRead = true;
-        yield* bytes;
+        yield* whole ? [whole] : bytes;
       },
     });
+    if (whole && digestOf(whole) === blob.digest && await isDocument(blob.digest)) this.proofs.add(key!, [blob]);
   }
 
   async builder(): Promise<Builder> {
@@ -84,12 +102,15 @@ export class ImagesService implements ImagesApi {
 
   buildImage(order: BuildOrder): Stream<BuildNews> {
     const { signal } = currentCall()!;
+    const key = actingPerson()?.grant.key;
     const closed = this.images.closedFor({ isConfined: isLimited() });
     return eventsOf<BuildNews>(async (emit) => {
       // A caller that has left takes no more lines, and the build must still get to its end.
       const left = signal.aborted || once(signal, "abort");
       const onLine = async (line: string): Promise<void> => void await Promise.race([emit({ line }), left]);
-      await emit({ built: await (await this.images.builds()).build(order, onLine, signal, closed) });
+      const built = await (await this.images.builds()).build(order, onLine, signal, closed);
+      if (key !== undefined) this.proofs.add(key, surveyStored(built.summary.digest).documents);
+      await emit({ built });
     });
   }
 
@@ -111,4 +132,10 @@ export class ImagesService implements ImagesApi {
 
 function isLimited(): boolean {
   return actingPerson() !== undefined;
+}
+
+/** Tells a stored document from a layer, or from a piece of a build's context. */
+async function isDocument(digest: string): Promise<boolean> {
+  const file = Bun.file(blobPath(digest));
+  return file.size <= DOCUMENT_BYTES_MAX && (await file.slice(0, 64).text()).trimStart().startsWith("{");
 }

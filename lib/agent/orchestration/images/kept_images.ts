@@ -91,6 +91,14 @@ export class KeptImages {
     });
   }
 
+  /** The digests of the images of a service's present release; none if no node sends its package. */
+  async digestsOf(service: string): Promise<string[]> {
+    const sha256 = this.fleet.current(service)?.package;
+    if (sha256 === undefined) return [];
+    const images = await this.holdPackage(service, sha256).then(() => imagesOf(sha256), () => undefined);
+    return images?.map(({ digest }) => digest) ?? [];
+  }
+
   findings(): KnownFinding[] {
     // One failure is normal: the other nodes may not know the release yet.
     return [...this.#prefetches.values()].filter(({ failures }) => failures > 1).map(({ service, problem }) => (

@@ -18,7 +18,8 @@ async function released(current: string, next: string, grants: readonly string[]
     view: { extensions: { read: () => grants } },
   };
   const artifacts = { manager: { hold: () => Promise.reject(new Error("no node has it")) } };
-  const checks = new DeployChecks(Object({}), Object({ answer() {} }), Object(fleet), Object(artifacts), Object({}));
+  const unused = Object({ answer() {} });
+  const checks = new DeployChecks(unused, unused, Object(fleet), Object(artifacts), unused, unused);
   return (await checks.confine({ service: "a", package: next, mode: "deploy" })).package;
 }
 

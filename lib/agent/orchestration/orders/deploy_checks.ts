@@ -43,6 +43,7 @@ import {
 } from "../../services/mod.ts";
 import { checkBounds, unknownServiceError } from "../../deployed/mod.ts";
 import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
+import type { ImageProofs } from "../images/image_proofs.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import type { ServiceFiles } from "./service_files.ts";
 import { assertRulesFit } from "../../autoscaler/mod.ts";
@@ -65,6 +66,7 @@ export class DeployChecks implements DeployPort {
     private readonly fleet: Fleet,
     private readonly artifacts: Pick<FleetArtifacts, "manager" | "waitingAuthors">,
     private readonly files: ServiceFiles,
+    private readonly proofs: Pick<ImageProofs, "assertProved">,
   ) {
     cluster.answer({
       dataFiles: async (_caller, service, disposable) => {
@@ -85,6 +87,11 @@ export class DeployChecks implements DeployPort {
     if (current === undefined) assertOwnWaiting(this.artifacts, service);
     if (current === undefined && person !== undefined) await this.#assertUnreserved(person, service);
     return { ...request, package: await confinedPackage(sha256) };
+  }
+
+  async assertOwnImages(sha256: string): Promise<void> {
+    const person = actingPerson();
+    if (person !== undefined) await this.proofs.assertProved(person, sha256);
   }
 
   hasLeftovers(service: string): boolean {
