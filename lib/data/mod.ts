@@ -1,6 +1,7 @@
 /**
  * Replicates a service's data folder to other nodes, and backs it up. `docs/services/data.md` is the manual.
  *
+ *     paged/        maps and sets that keep most of their entries on disk
  *     changes/      changes of files as values: their encoding, their checksums, and how they are applied to a folder
  *     watch/        tells a worker synchronously whether its program has written
  *     intercept/    records the ranges that a database server writes, and delays its syncs
