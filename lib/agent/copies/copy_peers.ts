@@ -1,7 +1,7 @@
 import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { CHANGE_FORMAT, decodeDifference, encodeDifference, FileTable } from "../../data/changes/mod.ts";
+import { CHANGE_FORMAT, decodeDifference, decodeTable, encodeDifference, encodeTable } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, SessionHeader } from "../../data/replication/mod.ts";
 import { transferGarbage } from "../../net/mod.ts";
 
@@ -29,7 +29,7 @@ export class CopyPeers {
         const args = [service, header, CHANGE_FORMAT, digests] as const;
         const answer = failovers ? agent().openCopyAfter(...args, [...failovers]) : agent().openCopyAs(...args);
         const [_format, id, ...pieces] = await Array.fromAsync(answer);
-        const table = isWorthIt ? decodeDifference(similar, pieces) : FileTable.decode(pieces);
+        const table = await (isWorthIt ? decodeDifference(similar, pieces) : decodeTable(pieces));
         return { id: Buffer.from(id!).toString(), table };
       },
       point: async () => (await agent().copyPoint(service).catch(ignoreMissing))?.[0],
@@ -49,7 +49,7 @@ export class CopyPeers {
     yield Uint8Array.of(CHANGE_FORMAT);
     const { id, table } = await this.followerOf(service).open(header);
     yield Buffer.from(id);
-    yield* digests.length > 0 ? encodeDifference(table, digests) : table.encode();
+    yield* digests.length > 0 ? encodeDifference(table, digests) : encodeTable(table);
   }
 
   receive(service: string, message: CopyMessage & { isCompressed: boolean }, order: MessageOrder): Promise<void> {

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, CellError, MalformedError, MIB } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, MalformedError, MIB, periodicYield } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { type Change, countGarbage, decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
 
@@ -82,6 +82,11 @@ export async function replayFrames(
   }
   if (last === null) throw new CellError("DATA_LOSS", "the files have not arrived in full");
   await writer?.sync();
-  const sizes = table.entries.values().flatMap((entry) => entry.kind === "file" ? [entry.size] : []).toArray();
-  return { time: new Date(last.timeMs), fileCount: sizes.length, bytes: sizes.reduce((sum, size) => sum + size, 0) };
+  let [fileCount, bytes] = [0, 0];
+  const step = periodicYield();
+  for (const entry of table.entries.values()) {
+    if (entry.kind === "file") [fileCount, bytes] = [fileCount + 1, bytes + entry.size];
+    await step();
+  }
+  return { time: new Date(last.timeMs), fileCount, bytes };
 }

@@ -4,19 +4,12 @@
  * to that state: the difference also undoes the writes that a failover has lost.
  */
 import { MIB } from "../../base/mod.ts";
-import { CHANGE_FORMAT, FileTable } from "../changes/mod.ts";
+import { CHANGE_FORMAT, decodeTable, encodeTable, type FileTable } from "../changes/mod.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { isTextList, type Repository } from "./repository.ts";
 
 const PART_BYTES = 2 * MIB;
 const TRIED_POINTS_MAX = 8;
-
-/** A state of a backup, ready to be stored. */
-export interface EncodedPoint {
-  /** The result of `FileTable.encode`. */
-  readonly table: Uint8Array;
-  readonly checksum: string;
-}
 
 /** A stored state from which a backup can go on. */
 export interface ResumePoint {
@@ -25,26 +18,20 @@ export interface ResumePoint {
   readonly segments: readonly string[];
 }
 
-/** Encodes the present state of a table. */
-export function encodePoint(table: FileTable): EncodedPoint {
-  return { table: Buffer.concat(table.encode()), checksum: table.checksum };
-}
-
-/** Stores the state that `segments` lead to in the generation `id`. */
+/** Stores the state that `segments` lead to in the generation `id`. The table must not change meanwhile. */
 export async function storePoint(
   repository: Repository,
   id: string,
   segments: readonly string[],
-  { table, checksum }: EncodedPoint,
+  table: FileTable,
 ): Promise<void> {
   const parts: string[] = [];
-  for (let at = 0; at < table.length; at += PART_BYTES) {
-    const part = table.subarray(at, at + PART_BYTES);
+  for await (const part of encodeTable(table, { pieceBytes: PART_BYTES })) {
     parts.push(`${tableFolder(id)}/${repository.key.hash(part)}`);
     await repository.write(parts.at(-1)!, part);
   }
   const name = `${tableFolder(id)}/point-${segments.length}-${crypto.randomUUID().slice(0, 8)}`;
-  await repository.writeNote(name, { format: CHANGE_FORMAT, checksum, parts, segments });
+  await repository.writeNote(name, { format: CHANGE_FORMAT, checksum: table.checksum, parts, segments });
 }
 
 /**
@@ -66,7 +53,7 @@ export async function lastPoint(
     const { format, checksum, parts, segments } = await repository.readNote(name);
     if (format !== CHANGE_FORMAT || !isTextList(parts) || !isTextList(segments)) continue;
     if (!segments.every((segment) => stored.has(segment))) continue;
-    const table = FileTable.decode(await Array.fromAsync(mapAhead(parts, (part) => repository.read(part))));
+    const table = await decodeTable(mapAhead(parts, (part) => repository.read(part)));
     if (table.checksum === checksum) return { table, segments };
   }
   return undefined;

@@ -1,10 +1,11 @@
 import { MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
+import { estimateEncodedBytes, type FileTable } from "../changes/mod.ts";
 import { encodeFrames, type Frame, type Mark, readFrames } from "./frames.ts";
 import { type LackingFiles, lackingFilesOf, type LackingSince } from "./lacking_files.ts";
 import type { Pace } from "./pace.ts";
 import type { Repository } from "./repository.ts";
-import { type EncodedPoint, encodePoint, storePoint } from "./resume_points.ts";
+import { storePoint } from "./resume_points.ts";
 import type { Gap } from "./segment_listing.ts";
 
 const SEGMENT_BYTES = 2 * MIB;
@@ -19,7 +20,7 @@ interface NotedFrame extends Frame {
   /** Set if the lacking files differ from those at the mark before. */
   readonly lacking?: LackingSince | undefined;
   readonly gap?: Gap | undefined;
-  readonly point?: EncodedPoint | undefined;
+  readonly point?: FileTable | undefined;
 }
 
 /** The state of a backup on which a run of segments builds. */
@@ -64,7 +65,7 @@ export class SegmentWriter implements Disposable {
   #upload: Promise<void> | undefined;
   #nextPointAtBytes = POINT_AFTER.bytes;
   /** The snapshot's resume point, until it is stored. */
-  #snapshotPoint: EncodedPoint | undefined;
+  #snapshotPoint: FileTable | undefined;
 
   /** Takes ownership of the reader, whose table must describe the state of `start`. */
   constructor(
@@ -160,9 +161,10 @@ export class SegmentWriter implements Disposable {
   }
 
   /** Call it only between batches, when the reader's table is a state of the folder. */
-  #takePoint(): EncodedPoint {
-    const point = encodePoint(this.reader.table);
-    this.#nextPointAtBytes = this.#bytes + Math.max(POINT_AFTER.bytes, POINT_AFTER.tables * point.table.length);
+  #takePoint(): FileTable {
+    const point = this.reader.table.clone();
+    this.#nextPointAtBytes = this.#bytes +
+      Math.max(POINT_AFTER.bytes, POINT_AFTER.tables * estimateEncodedBytes(point));
     return point;
   }
 

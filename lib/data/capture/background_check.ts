@@ -9,6 +9,8 @@ const PAUSE_MS_MIN = SECOND;
 const PAUSE_MS_MAX = 10 * MINUTE;
 const REPORTED_MS = DAY;
 const REPORTED_MAX = 100;
+/** Looking at so many paths counts as comparing one block. */
+const PATHS_PER_BLOCK = 1000;
 
 /**
  * Compares intercepted files with their images, from which the copies are made. It finds the changes that have escaped
@@ -57,7 +59,12 @@ export class BackgroundCheck {
   /** Makes one pass, with a step for each block. */
   *#compareAll(): Steps {
     const { files, mapped, opened, log } = this.tracked;
-    for (const file of [...files.values()]) {
+    let count = 0;
+    for (const path of files.views.keys()) {
+      if (++count % PATHS_PER_BLOCK === 0) yield;
+      const view = files.views.get(path);
+      if (!view?.isSkipped && view?.markedImage === undefined) continue;
+      const file = files.get(path)!;
       const wasOpen = opened.has(file);
       if (file.isSkipped && !file.isReplaced) yield* this.#readSkipped(file);
       for (let index = 0; !file.isReplaced && index < (file.markedImage?.blockCount ?? 0); index++, yield) {

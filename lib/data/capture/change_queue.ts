@@ -26,6 +26,8 @@ export class ChangeQueue implements Disposable {
   readonly changedFolders = new Set<string>();
   /** Called once, before the next "file" change. It may queue other changes. */
   beforeFileChange: ((change: Extract<Change, { kind: "file" }>) => void) | undefined;
+  /** The number of changes that have been queued. */
+  count = 0;
   readonly #groups: Change[][] = [];
   #group: Change[] = [];
   #groupBytes = 0;
@@ -92,6 +94,7 @@ export class ChangeQueue implements Disposable {
 
   #append(change: Change): void {
     this.table.apply(change);
+    this.count++;
     this.#group.push(change);
     this.#groupBytes += CHANGE_OVERHEAD_BYTES + Buffer.byteLength(change.path) + Buffer.byteLength(contentOf(change));
     if (this.#groupBytes >= GROUP_BYTES) this.endGroup();

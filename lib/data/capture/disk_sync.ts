@@ -3,10 +3,11 @@ import { promisify } from "node:util";
 import { tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
 import { afterLease, syncPaths } from "../changes/mod.ts";
+import { PagedSet } from "../paged/mod.ts";
 import { isKeyPath } from "../watch/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import type { PathListener } from "./folder_context.ts";
-import { runSteps } from "./steps.ts";
+import { runSteps, type Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
@@ -33,8 +34,10 @@ async function openAndSync(open: () => number | undefined, sync: typeof fsync): 
 
 /** Makes a folder's changes durable, whether the program syncs or not. */
 export class DiskSync implements PathListener {
-  #unsynced = new Set<string>();
-  #running = new Set<string>();
+  #unsynced = new PagedSet();
+  #running = new PagedSet();
+  /** Whether `#running` is still being filled, and so may lack a path that is renamed. */
+  #isListing = false;
   /** Each database's count of file events (`events`) when the last fsync of its main file began. */
   readonly #syncedEvents = new WeakMap<TrackedFile, number>();
   /** The same for the writes to the log of a key's database. */
@@ -66,7 +69,7 @@ export class DiskSync implements PathListener {
   }
 
   onRename(from: string, _to: string, isFolder: boolean): void {
-    if (isFolder || this.#running.has(from)) this.#hasRenamed = true;
+    if (isFolder || this.#isListing || this.#running.has(from)) this.#hasRenamed = true;
   }
 
   async #syncAll(): Promise<void> {
@@ -74,12 +77,14 @@ export class DiskSync implements PathListener {
     this.#next = undefined;
     for (let round = 0; round === 0 || (this.#hasRenamed && round < ROUNDS_MAX); round++) {
       await runSteps(tracked.catchUp());
-      this.#running = this.#overflows === tracked.overflows ? this.#unsynced : this.#allButInitial();
-      this.#unsynced = new Set();
+      const isWhole = this.#overflows !== tracked.overflows;
+      this.#running = isWhole ? new PagedSet(["."]) : this.#unsynced;
+      this.#unsynced = new PagedSet();
       this.#overflows = tracked.overflows;
       this.#hasRenamed = false;
+      if (isWhole) await runSteps(this.#addAllButInitial());
       await syncPaths(tracked.folder.path, this.#running, async (path) => {
-        const file = tracked.files.get(path);
+        const file = tracked.files.getIfInHeap(path);
         await (file?.isDatabase ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
         tracked.drain();
         this.#running.delete(path);
@@ -89,10 +94,13 @@ export class DiskSync implements PathListener {
     tracked.folder.assertPresent();
   }
 
-  #allButInitial(): Set<string> {
-    const paths = new Set(["."]);
-    for (const { path, initial } of this.tracked.files.values()) if (initial === undefined) paths.add(path);
-    return paths;
+  *#addAllButInitial(): Steps {
+    this.#isListing = true;
+    for (const { path, initial } of this.tracked.files.snapshot().values()) {
+      if (initial === undefined) this.#running.add(path);
+      yield;
+    }
+    this.#isListing = false;
   }
 
   /** Most commits write only the log. The main file is skipped then, because even a clean file's sync flushes the disk. */

@@ -60,7 +60,7 @@ export class FileReplaced extends Error {}
  * descriptor across a `yield`, since it may be closed meanwhile.
  */
 export class FileAccess {
-  /** Whether the file was replaced or removed, so that this object no longer receives its events. */
+  /** Whether the file was replaced, removed or paged out, so that this object no longer receives its events. */
   isReplaced = false;
   /**
    * Whether the program locks by creating the folder NAME.lock, as SQLite in WebAssembly does. It then cannot open a
@@ -90,6 +90,12 @@ export class FileAccess {
   #fds: { [suffix in Suffix]?: number | undefined } = {};
 
   constructor(readonly context: FileContext, readonly path: string) {}
+
+  /** Whether the file has no descriptors, and nothing has shown that SQLite uses it. */
+  protected get isClosedAndPlain(): boolean {
+    return !this.context.opened.has(this) && !this.locksByFolder && !this.isUsedBySqlite && !this.createsWal &&
+      this.walWrites === 0 && this.walRemovals === 0;
+  }
 
   /** Returns the main file's descriptor, opening it if needed. Throws FileReplaced. */
   fd(): number {

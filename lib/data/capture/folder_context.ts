@@ -2,6 +2,7 @@ import type { FileTable } from "../changes/mod.ts";
 import type { MappableFiles } from "../watch/mod.ts";
 import type { FileContext } from "./file_access.ts";
 import type { TrackedFile } from "./tracked_file.ts";
+import type { TrackedFiles } from "./tracked_files.ts";
 import type { WriteLogs } from "./write_logs.ts";
 
 /** Receives the paths that may have changed. */
@@ -16,7 +17,7 @@ export interface PathListener {
 
 /** The state of a `TrackedFolder` that its parts share: `MappedFiles`, `VanishedLinks` and `QuietFiles`. */
 export interface FolderContext extends FileContext {
-  readonly files: ReadonlyMap<string, TrackedFile>;
+  readonly files: TrackedFiles;
   readonly listeners: ReadonlySet<PathListener>;
   readonly mappable: MappableFiles;
   readonly writeLogs: WriteLogs<TrackedFile>;

@@ -1,6 +1,7 @@
 import { CellError, MS, nameList, SECOND, tolerating } from "../../base/mod.ts";
 import { awaitRunningRename } from "../../host/sys/file_events/mod.ts";
 import { type Change, type FileTable, isWithin, parentOf } from "../changes/mod.ts";
+import { PagedSet } from "../paged/mod.ts";
 import { EVENT_JOURNAL, isKeyPath } from "../watch/mod.ts";
 import type { ChangeReader, ReaderOptions, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
@@ -11,7 +12,6 @@ import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
 import type { ProgramPause } from "./program_pause.ts";
 import { PAUSE, type Steps, TimeSlice } from "./steps.ts";
-import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 import { TreeCopier } from "./tree_copier.ts";
 
@@ -60,9 +60,9 @@ export class FolderReader implements ChangeReader, PathListener {
   readonly #queue: ChangeQueue;
   readonly #copier: PathCopier;
   readonly #tree: TreeCopier;
-  #changed = new Set<string>();
+  #changed = new PagedSet();
   /** The paths that the current round reads. */
-  #round = new Set<string>();
+  #round = new PagedSet();
   /** The new names of the running round's paths that were renamed. */
   readonly #renamed = new Set<string>();
   /** The old names of the paths that were renamed during this batch. */
@@ -113,7 +113,7 @@ export class FolderReader implements ChangeReader, PathListener {
     this.#state = "idle";
     const { listeners, opened, files } = this.tracked;
     if (listeners.values().some((other) => other instanceof FolderReader && other.#state === "reading")) return;
-    for (const { path } of opened) files.get(path)?.gapControl?.onReadersDone();
+    for (const { path } of opened) files.getIfInHeap(path)?.gapControl?.onReadersDone();
   }
 
   onChange(path: string): void {
@@ -122,10 +122,9 @@ export class FolderReader implements ChangeReader, PathListener {
     // for a stalled reader.
     if (this.tracked.files.has(path) || this.table.entries.has(path) || this.#round.has(path)) this.#changed.add(path);
     else this.#changed.delete(path);
-    const file = this.tracked.files.get(path);
     const parent = parentOf(path);
     // Even a temporary file changes its folder's time. A database's logs do not count, since reading creates them too.
-    if (!file?.isDatabase && this.table.entries.has(parent)) this.#queue.changedFolders.add(parent);
+    if (!this.#isDatabase(path) && this.table.entries.has(parent)) this.#queue.changedFolders.add(parent);
   }
 
   onRename(from: string, to: string, isFolder: boolean): void {
@@ -133,7 +132,9 @@ export class FolderReader implements ChangeReader, PathListener {
     this.#late?.add(from, to, isFolder, this.table.entries.has(from));
     const prefix = `${from}/`;
     const hasPathsBelow = isFolder &&
-      [this.#round, this.#renamed].some((paths) => paths.values().some((path) => path.startsWith(prefix)));
+      [this.#round.values(prefix), this.#renamed.values()].some((paths) =>
+        paths.some((path) => path.startsWith(prefix))
+      );
     if (hasPathsBelow || this.#round.has(from)) this.#newNames.set(from, to);
     if (hasPathsBelow || this.#round.has(from) || isWithin(this.#renamed, from)) this.#renamed.add(to);
   }
@@ -216,8 +217,12 @@ export class FolderReader implements ChangeReader, PathListener {
     return this.options.only !== undefined && path !== this.options.only;
   }
 
+  #isDatabase(path: string): boolean {
+    return this.tracked.files.getIfInHeap(path)?.isDatabase === true;
+  }
+
   #isOverwritten(path: string): boolean {
-    const file = this.tracked.files.get(path);
+    const file = this.tracked.files.getIfInHeap(path);
     return file !== undefined && file.writer.isOverwritten && this.tracked.problemOf(file) === undefined;
   }
 
@@ -257,9 +262,8 @@ export class FolderReader implements ChangeReader, PathListener {
       if (pause !== undefined && hasMappedFiles && round > 0 && this.#hasOneWholeChange()) return;
       if (heldRounds === FULL_ROUNDS && pause === undefined) this.#noteSkew();
       // A SQLite database is consistent by itself, and its writer may be the worker, which only a pause holds.
-      const isDue = (path: string): boolean =>
-        heldRounds < FULL_ROUNDS || pause !== undefined || !tracked.files.get(path)?.isDatabase;
-      this.#round = new Set(this.#changed.values().filter((path) => isDue(path) && this.#changed.delete(path)));
+      const takesAll = heldRounds < FULL_ROUNDS || pause !== undefined;
+      this.#round = takesAll ? this.#takeAll() : this.#take((path) => !this.#isDatabase(path));
       this.#renamed.clear();
       this.#newNames.clear();
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) {
@@ -278,7 +282,7 @@ export class FolderReader implements ChangeReader, PathListener {
         throw new CellError("UNAVAILABLE", `reading ${tracked.folder.path}: ${problem}`);
       }
       yield;
-      yield* this.#tree.copyRenames([...this.#round]);
+      yield* this.#tree.copyRenames(() => this.#round.values());
       for (const path of this.#round) {
         // A path that has just been renamed waits for the next round, which has both names.
         if (this.#newNameOf(path) === undefined) yield* this.#copy(path);
@@ -334,10 +338,9 @@ export class FolderReader implements ChangeReader, PathListener {
       this.#renamed.clear();
       this.#newNames.clear();
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
-      const vacated = this.#changed.values().filter((path) =>
-        !tracked.files.has(path) && isWithin(this.#sources, path)
-      );
-      yield* this.#tree.copyRenames([...this.#round, ...vacated]);
+      const vacated = this.#changed.values().filter((path) => isWithin(this.#sources, path) && !tracked.files.has(path))
+        .toArray();
+      yield* this.#tree.copyRenames(() => [this.#round, vacated].values().flatMap((paths) => paths));
       for (const path of this.#round) {
         // A path that has just been renamed waits for the next full round, which has both names. After the full rounds,
         // a deletion waits for the next batch: no database is read then, so a row in the copy may refer to the file.
@@ -354,7 +357,7 @@ export class FolderReader implements ChangeReader, PathListener {
   *#copy(path: string): Steps {
     // A program has a link for each packed file. The first reader to examine one stops tracking it, and the others skip it.
     if (this.tracked.files.has(path) || this.table.entries.has(path)) yield* this.#tree.copy(path);
-    const file = this.tracked.files.get(path);
+    const file = this.tracked.files.getIfInHeap(path);
     if (this.#isOverwritten(path)) this.#overwritten.add(path);
     const reason = file && this.tracked.problemOf(file);
     if (reason === undefined) this.#omitted.delete(path);
@@ -390,10 +393,9 @@ export class FolderReader implements ChangeReader, PathListener {
     this.#overflows = this.tracked.overflows;
     const { table, tracked: { files } } = this;
     let count = 0;
-    for (const file of files.values()) {
-      const { path, initial } = file;
+    for (const { path, initial } of files.views.values()) {
       if (this.#isLeftOut(path)) continue;
-      if (initial === undefined || !hasEntry(table, initial.entry)) this.#suspect(file);
+      if (initial === undefined || !hasEntry(table, initial.entry)) this.#suspect(path);
       else if (initial.entry.kind === "file") this.#tree.noteEqual(path, initial.identity);
       if (++count % STEP_PATHS === 0) yield;
     }
@@ -403,38 +405,45 @@ export class FolderReader implements ChangeReader, PathListener {
     }
   }
 
-  #suspect(file: TrackedFile): void {
-    const identity = this.tracked.quietFiles.skip(file, this.table);
-    if (identity === undefined) return void this.#changed.add(file.path);
+  #suspect(path: string): void {
+    const identity = this.tracked.quietFiles.skip(path, this.table);
+    if (identity === undefined) return void this.#changed.add(path);
     // The listing of the folder may have announced the file.
-    this.#changed.delete(file.path);
-    this.#tree.noteEqual(file.path, identity);
+    this.#changed.delete(path);
+    this.#tree.noteEqual(path, identity);
   }
 
   /** Notes if the last full round has read one database while another one has changed. */
   #noteSkew(): void {
-    const { tracked } = this;
-    const databases = [...this.#round.union(this.#changed)]
-      .filter((path) => tracked.files.get(path)?.isDatabase && !EVENT_JOURNAL.test(path) && !isKeyPath(path));
-    const hasDatabase = (paths: ReadonlySet<string>): boolean => databases.some((path) => paths.has(path));
+    const isCounted = (path: string): boolean =>
+      this.#isDatabase(path) && !EVENT_JOURNAL.test(path) && !isKeyPath(path);
+    const databases = [
+      ...new Set([this.#round, this.#changed].flatMap((paths) => [...paths.values().filter(isCounted)])),
+    ];
+    const hasDatabase = (paths: PagedSet): boolean => databases.some((path) => paths.has(path));
     if (databases.length > 1 && hasDatabase(this.#round) && hasDatabase(this.#changed)) {
       this.#skewed = databases.sort();
     }
   }
 
-  #takeRound(round: number): Set<string> {
+  #takeRound(round: number): PagedSet {
     const changed = this.#changed;
     // If only one file is changing, any of its states gives a consistent state of the folder.
     const isCut = round > 0 && this.#round.size === 1 && this.#renamed.size === 0 && changed.isSubsetOf(this.#round);
-    if (changed.size === 0 || isCut || (round > 0 && this.#hasOnlyKeys())) return new Set();
-    if (round < FULL_ROUNDS) {
-      this.#changed = new Set();
-      return changed;
-    }
+    if (changed.size === 0 || isCut || (round > 0 && this.#hasOnlyKeys())) return new PagedSet();
+    if (round < FULL_ROUNDS) return this.#takeAll();
     this.#late?.moveTargetsInto(this.#renamed, round === FULL_ROUNDS);
-    const isDue = (path: string): boolean =>
-      isWithin(this.#renamed, path) || (round === FULL_ROUNDS && !this.tracked.files.get(path)?.isDatabase);
-    return new Set(changed.values().filter((path) => isDue(path) && changed.delete(path)));
+    return this.#take((path) => isWithin(this.#renamed, path) || (round === FULL_ROUNDS && !this.#isDatabase(path)));
+  }
+
+  #takeAll(): PagedSet {
+    const changed = this.#changed;
+    this.#changed = new PagedSet();
+    return changed;
+  }
+
+  #take(isDue: (path: string) => boolean): PagedSet {
+    return new PagedSet(this.#changed.values().filter((path) => isDue(path) && this.#changed.delete(path)));
   }
 
   /** Whether only the databases of keys are changing. Each is consistent by itself, and their writes may never pause. */

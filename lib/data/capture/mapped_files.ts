@@ -65,7 +65,10 @@ export class MappedFiles {
   *onProgramEnd(): Steps {
     for (const file of this.tracked.writeLogs.mappedFiles()) this.files.add(file);
     this.removeClosed();
-    for (const file of yield* findOutsideMappings(this.tracked)) this.#onUnseenWrite(file);
+    for (const path of yield* findOutsideMappings(this.tracked)) {
+      const file = this.tracked.files.get(path);
+      if (file !== undefined) this.#onUnseenWrite(file);
+    }
   }
 
   /** Has all mapped files read again. Their contents are of one moment if the program stands still meanwhile. */

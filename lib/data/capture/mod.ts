@@ -28,6 +28,7 @@
  * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
  * `silent_changes.ts` finds those that have no event, in a folder without `[cell.data]`.
  * `outside_mappings.ts` finds the files that other processes may have mapped, for the batch after the program's end.
+ * `tracked_files.ts` keeps the state of a large folder's ordinary files on disk.
  * `quiet_files.ts` tells a restarted agent which files it need not read.
  *
  * Reads are synchronous, because all readers share the images, descriptors and scratch buffers, and none may change them

@@ -102,7 +102,7 @@ export class FolderCapture implements Capture, PathListener {
   }
 
   get slowDatabases(): readonly string[] {
-    return this.tracked.files.values().filter((file) => file.gapControl?.isSlow).map(({ path }) => path).toArray();
+    return this.tracked.files.inHeap().filter((file) => file.gapControl?.isSlow).map(({ path }) => path);
   }
 
   reader(table: FileTable, options?: ReaderOptions): ChangeReader {
@@ -123,7 +123,7 @@ export class FolderCapture implements Capture, PathListener {
     tracked.mayMixStates = mayMixStates;
     if (tracked.watch.unwatched.size > 0) tracked.startOver();
     await runSteps(tracked.catchUp());
-    for (const file of tracked.files.values()) file.gapControl?.release();
+    for (const file of tracked.files.inHeap()) file.gapControl?.release();
     await runSteps(tracked.mapped.onProgramEnd());
     for (const file of tracked.unsettled) {
       if (file.isDatabase) file.problem = undefined;
@@ -133,7 +133,7 @@ export class FolderCapture implements Capture, PathListener {
 
   onChange(path: string): void {
     this.#hasChanged = true;
-    const file = this.tracked.files.get(path);
+    const file = this.tracked.files.getIfInHeap(path);
     if (file?.isDatabase) this.#active.add(file);
     if (this.#timer !== undefined && this.#pollMs > NOTIFY_MS) this.#schedule(POLL_MS_MIN);
   }
@@ -193,7 +193,7 @@ export class FolderCapture implements Capture, PathListener {
     // A deleted file takes up space for as long as it is open.
     for (const file of tracked.opened) {
       if (file.isReplaced || (file.atWalRemoval !== undefined && !file.createsWal)) file.close();
-      else if (!tracked.files.get(file.path)?.isDatabase) file.closeIfIdle(performance.now());
+      else if (!tracked.files.getIfInHeap(file.path)?.isDatabase) file.closeIfIdle(performance.now());
     }
   }
 

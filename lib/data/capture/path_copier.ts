@@ -34,7 +34,7 @@ export class PathCopier {
   readonly unverified = new Map<string, GrowingFile>();
   /**
    * For each database image (its page hashes), the image's version when the copy was last equal to it, and the copy's
-   * table entry at that time. Each change of a file creates a new entry.
+   * table entry at that time. Each change of a file creates a new entry, as does paging it out.
    */
   readonly #versions = new WeakMap<FileImage, { readonly entry: TableEntry | undefined; readonly version: number }>();
   /** Whether the copy has received only part of the current file's changes. */
@@ -126,6 +126,15 @@ export class PathCopier {
   }
 
   *#copyFile(file: TrackedFile): Steps {
+    file.users++;
+    try {
+      yield* this.#copyInPasses(file);
+    } finally {
+      file.users--;
+    }
+  }
+
+  *#copyInPasses(file: TrackedFile): Steps {
     for (let pass = 1, beganAtMs = performance.now(); pass <= PASSES_MAX; pass++) {
       if (pass > 2 && file.gapControl) yield* file.gapControl.onInterrupted(performance.now() - beganAtMs);
       const { writes } = file;

@@ -63,7 +63,7 @@ export class PreparedCapture implements Disposable {
     for (; this.#state === "preparing"; yield) {
       if (tracked.updateFilter() || this.#hasMissedEvents) {
         this.#hasMissedEvents = false;
-        for (const file of tracked.files.values()) tracked.forget(file);
+        tracked.forgetAll();
         tracked.startOver();
       }
       for (let count = 0; count < STEP_PATHS; count++) if (!tracked.watch.listNext()) return;

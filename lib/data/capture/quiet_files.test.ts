@@ -56,7 +56,7 @@ describe.skipIf(process.platform !== "linux")("a restarted capture of an interce
     tracked[Symbol.dispose]();
     await start(await scanFolder(target.path));
     expect((await scanFolder(target.path)).checksum).toBe((await scanFolder(folder.path)).checksum);
-    return [...tracked.files.values()].flatMap(({ markedImage, path }) => markedImage ? [path] : []).sort();
+    return [...tracked.files.views.values()].flatMap(({ markedImage, path }) => markedImage ? [path] : []).sort();
   }
 
   test("reads no quiet file, also the second time, and copies later changes", async () => {

@@ -43,9 +43,10 @@ export class QuietFiles {
   }
 
   /** If the list shows that a copy has a watched file, marks the file as skipped, and returns its identity. */
-  skip(file: TrackedFile, table: FileTable): string | undefined {
+  skip(path: string, table: FileTable): string | undefined {
     const { tracked } = this;
-    if (this.#versions.size === 0 || !tracked.writeLogs.isOn || file.events > 0 || file.markedImage) return undefined;
+    const file = this.#versions.size > 0 && tracked.writeLogs.isOn ? tracked.files.get(path) : undefined;
+    if (file === undefined || file.events > 0 || file.markedImage) return undefined;
     const found = this.#statusOf(file);
     const version = found && versionOf(table, file.path, found);
     if (found === undefined || version === undefined || !this.#versions.has(version)) return undefined;
@@ -61,8 +62,8 @@ export class QuietFiles {
     const { tracked } = this;
     if (this.#path === undefined || !tracked.writeLogs.isOn) return;
     const versions = new Set<string>();
-    for (const file of [...tracked.files.values()]) {
-      const version = this.#versionAtRest(file);
+    for (const path of tracked.files.views.keys()) {
+      const version = this.#versionAtRest(tracked.files.get(path)!);
       if (version !== undefined) versions.add(version);
       yield;
     }

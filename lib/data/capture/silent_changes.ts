@@ -3,6 +3,7 @@ import { errorCode } from "../../base/mod.ts";
 import { decodeName, folderEntries, joinPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../package/mod.ts";
 import { type FileTable, isWithin, type TableEntry } from "../changes/mod.ts";
+import { takeNext } from "../paged/mod.ts";
 import { databaseOf, type FolderWatch, isGone } from "../watch/mod.ts";
 import { stampOf } from "./file_stamp.ts";
 import type { FolderContext } from "./folder_context.ts";
@@ -30,7 +31,7 @@ export const COMPARED_PATHS_MAX = 1000;
 export class SilentChanges {
   readonly disks: MountedDisks;
   /** The paths that the running turn has yet to compare. A folder comes before its contents. */
-  #remaining: string[] = [];
+  #remaining: Iterator<string, void> = [].values();
 
   constructor(private readonly tracked: ComparedFolder, disksFile: string | undefined) {
     this.disks = new MountedDisks(tracked.folder, disksFile);
@@ -41,14 +42,21 @@ export class SilentChanges {
     const { tracked, disks } = this;
     // The disks come first, so that the files of one that is away are not taken for deleted.
     for (const path of disks.paths) yield* skippingUnreadable(this.#compareDisk(path));
-    if (this.#remaining.length === 0) this.#remaining = ["", ...tracked.files.keys()].reverse();
-    for (const path of this.#remaining.splice(-COMPARED_PATHS_MAX).reverse()) {
+    for (const path of this.#nextPaths()) {
       const { unwatched } = tracked.watch;
       if (unwatched.size > 0 && isWithin(new Set(unwatched.keys()), path)) continue;
       yield* skippingUnreadable(path === "" ? this.#findNewNames(path) : this.#compare(path, table.entries.get(path)));
       yield;
     }
     yield* tracked.catchUp();
+  }
+
+  /** Takes the next paths of the running turn, or else the first ones of a new turn. */
+  #nextPaths(): string[] {
+    const paths = takeNext(this.#remaining, COMPARED_PATHS_MAX);
+    if (paths.length > 0) return paths;
+    this.#remaining = this.tracked.files.views.keys();
+    return ["", ...takeNext(this.#remaining, COMPARED_PATHS_MAX - 1)];
   }
 
   *#compareDisk(path: string): Steps {

@@ -1,18 +1,26 @@
 import { fstatSync } from "node:fs";
 import { MS, SECOND } from "../../base/mod.ts";
 import { awaitRunningWrite, IN } from "../../host/sys/file_events/mod.ts";
-import { blockBytesOf, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
+import {
+  blockBytesOf,
+  ENTRY_CODEC,
+  hashesOf,
+  type PagedEntry,
+  pagedHashes,
+  PLAIN_BLOCK_BYTES,
+  type TableEntry,
+} from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
 import { DatabaseImage } from "./database_image.ts";
-import { FileAccess } from "./file_access.ts";
+import { FileAccess, type FileContext } from "./file_access.ts";
 import { type Contents, FileImage } from "./file_image.ts";
 import { type FileStamp, stampOf } from "./file_stamp.ts";
 import { GapControl } from "./gap_control.ts";
 import { EMPTY, GrowingFile, GrowthImage } from "./growing_file.ts";
 import { MarkedImage } from "./marked_image.ts";
 import { PAUSE, type Steps } from "./steps.ts";
-import { WriterState } from "./writer_state.ts";
+import { type PagedWriter, WriterState } from "./writer_state.ts";
 
 /**
  * The maximum wait for a file to reach a consistent state that can be copied. A worker's held response waits twice as
@@ -45,6 +53,19 @@ export interface InitialEntry {
   readonly identity: string;
 }
 
+/** The whole state of an ordinary `TrackedFile`, in JSON. */
+export type PagedFile = [
+  counts: [events: number, writes: number, blocks: number],
+  flags: [mayHaveCopies: boolean, isSkipped: boolean],
+  inode: number | null,
+  writer: PagedWriter,
+  stamp: [size: string, mtimeNs: string, ctimeNs: string] | null,
+  stampedAtMs: number | null,
+  hashed: [writes: number, closes: number, atMs: number],
+  image: [size: number, blockBytes: number, hashes: string[]] | null,
+  initial: [entry: PagedEntry, identity: string] | null,
+];
+
 /**
  * Tracks a path from its creation to its removal. For a regular file, it keeps the block hashes (the image) that the
  * readers of all copies share.
@@ -68,6 +89,8 @@ export class TrackedFile extends FileAccess {
   /** When `stamp` was taken, if the program was running. */
   stampedAtMs = Infinity;
   gapControl: GapControl | undefined;
+  /** The number of tasks that keep this object across a `yield`, and so need it to stay in the heap. */
+  users = 0;
   #image: FileImage | undefined;
   #growing: GrowingFile | undefined;
   /** The number of reads that a change has spoiled since the program's end and the last write event. */
@@ -84,6 +107,52 @@ export class TrackedFile extends FileAccess {
    * another's pace.
    */
   #job: Steps | undefined;
+
+  /** Reverses `pageOut`. */
+  static pageIn(context: FileContext, path: string, stored: PagedFile): TrackedFile {
+    const [counts, flags, inode, writer, stamp, stampedAtMs, [writes, closes, atMs], image, initial] = stored;
+    const file = new TrackedFile(context, path);
+    [file.events, file.writes, file.blocks] = counts;
+    [file.mayHaveCopies, file.isSkipped] = flags;
+    file.inode = inode ?? undefined;
+    file.writer = WriterState.pageIn(writer);
+    if (stamp) file.stamp = { size: BigInt(stamp[0]), mtimeNs: BigInt(stamp[1]), ctimeNs: BigInt(stamp[2]) };
+    file.stampedAtMs = stampedAtMs ?? Infinity;
+    file.#hashed = { writes, closes, atMs };
+    if (image) {
+      file.#image = Object.assign(new FileImage(file, image[1]), { size: image[0], hashes: hashesOf(image[2]) });
+    }
+    if (initial) file.initial = { entry: ENTRY_CODEC.decode(initial[0], path), identity: initial[1] };
+    return file;
+  }
+
+  /**
+   * Returns the file's state, after which this object counts as replaced. Returns undefined if the file has to stay in
+   * the heap: it is in use, large, a database, intercepted, overwritten, mapped or unprotected.
+   */
+  pageOut(): PagedFile | undefined {
+    if (!this.#isOrdinary()) return undefined;
+    const { stamp, initial } = this;
+    const image = this.#image;
+    const hashes = image === undefined ? [] : pagedHashes(image);
+    const entry = initial === undefined ? null : ENTRY_CODEC.encode(initial.entry);
+    if (hashes === undefined || entry === undefined) return undefined;
+    const stored: PagedFile = [
+      [this.events, this.writes, this.blocks],
+      [this.mayHaveCopies, this.isSkipped],
+      this.inode ?? null,
+      this.writer.pageOut(),
+      stamp ? [`${stamp.size}`, `${stamp.mtimeNs}`, `${stamp.ctimeNs}`] : null,
+      this.stampedAtMs === Infinity ? null : this.stampedAtMs,
+      [this.#hashed.writes, this.#hashed.closes, this.#hashed.atMs],
+      image ? [image.size, image.blockBytes, hashes] : null,
+      entry && [entry, initial!.identity],
+    ];
+    this.isReplaced = true;
+    // The blocks stay charged for the stored state, so a later `charge` of this object must not take them back.
+    this.blocks = 0;
+    return stored;
+  }
 
   /**
    * The block hashes of a file that is not a database, and when they were computed. Undefined if the file has changed
@@ -174,6 +243,16 @@ export class TrackedFile extends FileAccess {
     this.#image = this.#outcome = undefined;
     this.gapControl?.rehash?.forgetHashes();
     this.onSilentChange();
+  }
+
+  /** Whether a `PagedFile` has room for the file's whole state, and no set or task holds this object. */
+  #isOrdinary(): boolean {
+    const { context } = this;
+    if (this.isReplaced || this.users > 0 || this.#job !== undefined || !this.isClosedAndPlain) return false;
+    if (this.problem !== undefined || context.unsettled.has(this) || context.isMapped(this)) return false;
+    if (this.isDatabase || this.gapControl !== undefined) return false;
+    if (this.#growing !== undefined || this.writer.isOverwritten || this.#silentChanges > 0) return false;
+    return this.#image === undefined || this.#image.constructor === FileImage;
   }
 
   *#finishJob(): Steps {

@@ -1,6 +1,7 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import { isInnerPath, parentOf } from "../changes/mod.ts";
+import type { ReadonlyPagedMap } from "../paged/mod.ts";
 import {
   CLOCK_TICK_MS,
   databaseOf,
@@ -20,17 +21,20 @@ import { ProgramPause } from "./program_pause.ts";
 import { QuietFiles } from "./quiet_files.ts";
 import { SilentChanges } from "./silent_changes.ts";
 import type { Steps } from "./steps.ts";
-import { type StampedContents, TrackedFile } from "./tracked_file.ts";
+import { TrackedFile } from "./tracked_file.ts";
+import { type FileView, TrackedFiles } from "./tracked_files.ts";
 import { VanishedLinks } from "./vanished_links.ts";
 import { WriteLogs } from "./write_logs.ts";
 
 /** The maximum number of `listNext` calls with which the constructor lists the folder, before the program can start. */
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
+/** The number of overflows during one listing whose hashes are kept. */
+const FORMER_MAX = 8;
 
 /** Tracks the files of a folder through its inotify events. */
 export class TrackedFolder implements FolderContext, Disposable {
-  readonly files = new Map<string, TrackedFile>();
+  readonly files: TrackedFiles = new TrackedFiles(this);
   readonly opened = new Set<FileAccess>();
   readonly listeners = new Set<PathListener>();
   readonly unsettled = new Set<TrackedFile>();
@@ -58,11 +62,10 @@ export class TrackedFolder implements FolderContext, Disposable {
   overflows = 0;
   deletedAtMs = -Infinity;
   /**
-   * Block hashes from earlier, by path. When a directory listing finds a file that has not changed since `atMs`, these
-   * spare hashing it again.
+   * The files from before each `startOver`, the latest first. When a directory listing finds a file that has not changed
+   * since it was hashed, these spare hashing it again.
    */
-  readonly #known = new Map<string, StampedContents & { readonly atMs: number; readonly inode: number | undefined }>();
-  readonly #byInode = new Map<number, TrackedFile[]>();
+  #former: ReadonlyPagedMap<FileView>[] = [];
   /** The source paths of renames whose target event is still to come, by inotify cookie. */
   readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
   readonly #moved = new MovedContents();
@@ -124,7 +127,7 @@ export class TrackedFolder implements FolderContext, Disposable {
 
   /** Returns the files for which `noteInode` has recorded this inode. */
   linksOf(inode: number): readonly TrackedFile[] {
-    return this.#byInode.get(inode) ?? [];
+    return this.files.linksOf(inode);
   }
 
   drain(): void {
@@ -140,7 +143,7 @@ export class TrackedFolder implements FolderContext, Disposable {
     this.writeLogs.discover();
     this.writeLogs.read();
     this.#isListingAll = false;
-    if (this.#known.size > 0) this.#known.clear();
+    this.#former.length = 0;
     this.#moved.clear();
     const reason = this.watch.unwatched.get("");
     if (reason !== undefined && !this.hasProgramEnded) {
@@ -160,18 +163,15 @@ export class TrackedFolder implements FolderContext, Disposable {
   startOver(): void {
     this.overflows++;
     this.#isListingAll = true;
-    for (const file of this.files.values()) {
-      const contents = file.plainContents;
-      if (contents !== undefined) this.#known.set(file.path, { ...contents, inode: file.inode });
-      this.forget(file);
-    }
+    this.#former = [this.files.snapshot(), ...this.#former].slice(0, FORMER_MAX);
+    this.forgetAll();
     this.watch.listAgain("");
   }
 
   track(path: string): TrackedFile {
     let file = this.files.get(path);
     if (file !== undefined) return file;
-    this.files.set(path, file = new TrackedFile(this, path));
+    this.files.add(file = new TrackedFile(this, path));
     if (!isInnerPath(path)) this.report(file, "its path is too long");
     return file;
   }
@@ -187,11 +187,11 @@ export class TrackedFolder implements FolderContext, Disposable {
    */
   noteInode(file: TrackedFile, inode: number): void {
     if (file.inode !== undefined || file.isReplaced) return;
-    const links = this.#byInode.get(file.inode = inode) ?? [];
+    const links = this.linksOf(file.inode = inode);
     if (file.writes > 0) { for (const link of links) this.#deliver(link, IN.MODIFY); }
-    links.push(file);
-    if (links.length > 1) this.vanishedLinks.followUntilClosed(file);
-    this.#byInode.set(inode, links);
+    if (links.length > 0) this.vanishedLinks.followUntilClosed(file);
+    this.files.addLink(file);
+    this.vanishedLinks.onIdentified(file);
   }
 
   forget(file: TrackedFile): void {
@@ -199,12 +199,17 @@ export class TrackedFolder implements FolderContext, Disposable {
     file.isReplaced = true;
     file.gapControl?.release();
     file.charge(0);
-    this.files.delete(file.path);
+    this.files.delete(file);
     this.unsettled.delete(file);
-    const links = this.#byInode.get(file.inode ?? -1);
-    links?.splice(links.indexOf(file), 1);
-    if (links?.length === 0) this.#byInode.delete(file.inode!);
     this.vanishedLinks.onGone(file);
+  }
+
+  /** Forgets all files, without paging any in. */
+  forgetAll(): void {
+    for (const file of this.files.inHeap()) this.forget(file);
+    this.files.clear();
+    this.blocks = 0;
+    this.vanishedLinks.onAllGone();
   }
 
   announce(path: string): void {
@@ -219,7 +224,7 @@ export class TrackedFolder implements FolderContext, Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const file of this.files.values()) {
+    for (const file of this.files.inHeap()) {
       file.isReplaced = true;
       file.gapControl?.release();
     }
@@ -257,7 +262,7 @@ export class TrackedFolder implements FolderContext, Disposable {
     if (mask & NAME_EVENTS) return this.#onNameEvent(path, mask, cookie);
     const file = this.track(path);
     this.vanishedLinks.onEvent(file, mask);
-    for (const link of this.#byInode.get(file.inode ?? -1) ?? [file]) this.#deliver(link, mask);
+    for (const link of file.inode === undefined ? [file] : this.linksOf(file.inode)) this.#deliver(link, mask);
     if (!(mask & IN.CLOSE_WRITE) || file.isDatabase) return;
     for (const other of this.unsettled) if (other.writer.isOpenElsewhere) this.announce(other.path);
   }
@@ -271,17 +276,21 @@ export class TrackedFolder implements FolderContext, Disposable {
     const before = this.files.get(path);
     // Discard what was known about the path, because inotify events for it may have been missed.
     if (before !== undefined) this.forget(before);
-    const known = before === undefined ? this.#known.get(path) : undefined;
+    const former = before === undefined ? this.#formerAt(path) : undefined;
+    const known = former?.plainContents;
     const file = this.track(path);
     file.mayHaveCopies = this.#isListingAll || before?.mayHaveCopies === true;
     const found = known && orElse(() => this.folder.stat(path), undefined);
-    if (known && found?.isFile() && found.size === known.size && found.ino === (known.inode ?? found.ino)) {
+    if (known && found?.isFile() && found.size === known.size && found.ino === (former.inode ?? found.ino)) {
       if (found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);
       this.noteInode(file, found.ino);
     }
     if (known === undefined) this.#adoptMoved(file, undefined);
-    this.#known.delete(path);
     this.announce(path);
+  }
+
+  #formerAt(path: string): FileView | undefined {
+    return this.#former.values().map((files) => files.get(path)).find((file) => file?.plainContents !== undefined);
   }
 
   /** Gives a file the hashes that it had under another name. `source` is given if the file itself was renamed. */
@@ -310,9 +319,8 @@ export class TrackedFolder implements FolderContext, Disposable {
     if (mask & IN.ISDIR && mask & (IN.MOVED_FROM | IN.MOVED_TO)) {
       // Discard the cached hashes. The files of a renamed folder keep their timestamps, so they could be mistaken for
       // unchanged files.
-      this.#known.clear();
-      const prefix = `${path}/`;
-      for (const file of this.files.values()) if (file.path.startsWith(prefix)) gone.push(file);
+      this.#former.length = 0;
+      for (const below of this.files.views.keys(`${path}/`)) gone.push(this.files.get(below)!);
     }
     for (const file of gone) {
       if (mask & IN.MOVED_FROM) this.#moved.add(file, this.#drainedAtMs - CLOCK_TICK_MS);

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { MIB } from "../../base/mod.ts";
 import { FullDisk } from "../../package/testing/full_disk.ts";
 import { hasUtf8Names } from "../changes/change.ts";
-import { FileTable, scanFolder } from "../changes/mod.ts";
+import { decodeTable, encodeTable, FileTable, scanFolder } from "../changes/mod.ts";
 import { describeTree, writeSampleTree } from "../changes/testing/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
@@ -25,7 +25,7 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     folder.write("tree/shared/brief");
     fs.rmSync(folder.at("tree/shared/brief"));
     await expectBatch(folder, copy, 0);
-    using reader = folder.capture.reader(FileTable.decode((await scanFolder(copy.path)).encode()));
+    using reader = folder.capture.reader(await decodeTable(encodeTable(await scanFolder(copy.path))));
     expect(await Array.fromAsync(reader.read())).toEqual([]);
   });
 
@@ -165,7 +165,7 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     for (const path of ["tmp/a", "tmp/usb/b"]) other.write(path);
     folder.exclude = ["tmp/"];
     const table = await scanFolder(other.path);
-    const copy = new TestCopy(other.path, folder.capture.reader(FileTable.decode(table.encode())));
+    const copy = new TestCopy(other.path, folder.capture.reader(await decodeTable(encodeTable(table))));
     await copy.pull();
     // Only root can mount a disk.
     expect(copy.paths).toEqual(disk === undefined ? [] : ["tmp", "tmp/usb", "tmp/usb/b"]);

@@ -9,6 +9,7 @@ import {
   type TableEntry,
   touchesForeignFolder,
 } from "../changes/mod.ts";
+import { PagedMap } from "../paged/mod.ts";
 import { isKeyPath, isNeverCopied } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { findRenames, hasSameFile, type PathState, type Renaming } from "./find_renames.ts";
@@ -19,7 +20,7 @@ import type { TrackedFolder } from "./tracked_folder.ts";
 /** Adds renames, hard links and attributes to the contents that a `PathCopier` copies, and removes excluded paths. */
 export class TreeCopier {
   /** For each file of the copy that has been compared, the identity of the file from which it has its contents. */
-  readonly #identities = new Map<string, string>();
+  readonly #identities = new PagedMap<string>();
   /**
    * The hard links of databases that have been written. SQLite keeps a log for each name, so the names differ in their
    * commits, and stay separate files in the copy until the program has ended.
@@ -35,14 +36,18 @@ export class TreeCopier {
   ) {}
 
   /** Renames the copy's files that have moved from one of these paths to another. Each path must be copied afterwards. */
-  *copyRenames(changed: readonly string[]): Steps {
+  *copyRenames(changed: () => IteratorObject<string>): Steps {
     // The database of a key never moves, so a batch need not look at each of them twice.
-    const paths = changed.filter((path) => !isKeyPath(path));
-    if (paths.length < 2) return;
+    const paths = (): IteratorObject<string> => changed().filter((path) => !isKeyPath(path));
+    if (paths().take(2).toArray().length < 2) return;
     const states: PathState[] = [];
-    for (const path of paths) if (this.#file(path) !== undefined) yield void states.push(this.#stateOf(path));
-    if (states.every(hasSameFile)) return;
-    for (const path of paths) if (this.#file(path) === undefined) yield void states.push(this.#stateOf(path));
+    for (const path of paths()) {
+      const state = this.#file(path) && this.#stateOf(path);
+      if (state !== undefined && !hasSameFile(state)) states.push(state);
+      yield;
+    }
+    if (states.length === 0) return;
+    for (const path of paths()) if (this.#file(path) === undefined) yield void states.push(this.#stateOf(path));
     for (const rename of findRenames(states, `.renamed-${crypto.randomUUID()}-`)) yield void this.#rename(rename);
   }
 
@@ -83,7 +88,7 @@ export class TreeCopier {
     const { queue } = this;
     if (found?.isFile()) this.#linkIf(path, found, (other) => other.blockBytes === PLAIN_BLOCK_BYTES);
     const first = path;
-    const before = this.#entry(path);
+    const { count } = queue;
     const wasLinked = queue.table.hardLinks.namesOf(path).size > 0;
     const identity = found && identityOf(found);
     // A change of contents separates a file from its other names, for which the copy would duplicate the whole file.
@@ -97,7 +102,7 @@ export class TreeCopier {
       if (removed.length > 0) {
         throw new CellError("UNAVAILABLE", `copying ${JSON.stringify(path)}: the program replaced it meanwhile`);
       }
-      const hasContents = this.#entry(path) !== before || this.#identities.get(path) === identity;
+      const hasContents = queue.count > count || this.#identities.get(path) === identity;
       if (path === first && hasContents) path = this.#followRename(path, identity);
       found = this.#status(path);
       return path;
@@ -107,7 +112,7 @@ export class TreeCopier {
     if (entry?.kind !== "file") {
       this.#identities.delete(path);
       this.#separateDatabases.delete(path);
-    } else if (found?.isFile()) this.#finishFile(entry, found, entry !== before);
+    } else if (found?.isFile()) this.#finishFile(entry, found, queue.count > count);
     for (const name of removed) this.#rename({ kind: "hardlink", path: name, from: path });
     if (entry?.kind === "link" && found?.isSymbolicLink()) this.#copyAttributes(entry, found);
     if (entry?.kind === "folder") queue.changedFolders.add(path);

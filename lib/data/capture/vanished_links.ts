@@ -1,11 +1,13 @@
 import { MS, orElse, SECOND } from "../../base/mod.ts";
 import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
 import { statusOf } from "../changes/mod.ts";
+import { PagedSet } from "../paged/mod.ts";
 import { stampOf } from "./file_stamp.ts";
 import type { FolderContext } from "./folder_context.ts";
 import { InodeWatches } from "./inode_watches.ts";
 import type { Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
+import type { FileView } from "./tracked_files.ts";
 
 /** A folder with at most so many paths needs no watches, because its search takes a few milliseconds. */
 export const SMALL_FOLDER_PATHS = 500;
@@ -30,22 +32,25 @@ export class VanishedLinks implements Disposable {
   finds = 0;
   /** Whether the running search should go on without pauses. */
   isHurried = false;
-  /** The files that have had an event, and whose inodes are not known yet. */
-  readonly #unidentified = new WeakSet<TrackedFile>();
+  /** The paths of the files that have had an event, and whose inodes are not known yet. */
+  readonly #unidentified = new PagedSet();
+  /** The files that have left their paths in that state. */
+  readonly #goneUnidentified = new WeakSet<TrackedFile>();
   /** The inodes that may be open under a name that is gone. Each batch compares them, until they are closed. */
   readonly #openInodes = new Set<number>();
   /** The number of reasons for a search since the last one began. */
   #reasons = 0;
   /** The files that the running search has yet to compare. */
-  #remaining: TrackedFile[] = [];
+  #remaining: Iterator<FileView, undefined> | undefined;
   /** Whether a batch has needed a search that is yet to begin. */
   #owesSearch = false;
-  readonly #unchanged = new InodeWatches<TrackedFile>();
+  /** Has the files whose inodes are known. Only those can have a stamp. */
+  readonly #watches = new InodeWatches();
 
   constructor(private readonly tracked: FolderContext) {}
 
   get isSearching(): boolean {
-    return this.#remaining.length > 0;
+    return this.#remaining !== undefined;
   }
 
   /** Speeds the search up, because the batch after the program's end has to wait for its rest. */
@@ -58,19 +63,36 @@ export class VanishedLinks implements Disposable {
   onEvent(file: TrackedFile, mask: number): void {
     // A link may come and go in a new or renamed folder before that folder is watched.
     if (mask & IN.ISDIR) this.#reasons += mask & (IN.CREATE | IN.MOVED_TO) ? 1 : 0;
-    else if (file.inode === undefined) this.#unidentified.add(file);
+    else if (file.inode === undefined) this.#unidentified.add(file.path);
+  }
+
+  /** Records that a file's inode has become known. */
+  onIdentified({ path }: TrackedFile): void {
+    this.#unidentified.delete(path);
+    this.#watches.add(path);
   }
 
   /** Records that a file has left its path. */
   onGone(file: TrackedFile): void {
-    this.#unchanged.delete(file);
-    if (file.inode === undefined) this.#reasons += this.#unidentified.has(file) ? 1 : 0;
-    else if (this.tracked.linksOf(file.inode).length > 0) this.followUntilClosed(file);
+    if (file.inode !== undefined) {
+      this.#watches.delete(file.path);
+      if (this.tracked.linksOf(file.inode).length > 0) this.followUntilClosed(file);
+    } else if (this.#unidentified.delete(file.path)) {
+      this.#goneUnidentified.add(file);
+      this.#reasons++;
+    }
+  }
+
+  /** Like `onGone`, for all remaining files. None of them may have a further link. */
+  onAllGone(): void {
+    this.#reasons += this.#unidentified.size;
+    this.#unidentified.clear();
+    this.#watches.clear();
   }
 
   /** Withdraws `onGone` for a renamed file, whose inode can still be learned. */
   onRenamed(source: TrackedFile): void {
-    if (source.inode === undefined && this.#unidentified.delete(source) && this.#reasons > 0) this.#reasons--;
+    if (this.#goneUnidentified.delete(source) && this.#reasons > 0) this.#reasons--;
   }
 
   /** Has each batch compare a plain file whose writer's events may have another name. */
@@ -96,7 +118,7 @@ export class VanishedLinks implements Disposable {
 
   /** Compares up to `count` files, if a search is due or running. */
   *search(count: number): Steps {
-    this.#unchanged.drain();
+    this.#watches.drain();
     if ((this.#reasons > 0 || this.#owesSearch) && !this.isSearching) this.#begin();
     for (; count > 0 && this.isSearching; count--) yield void this.#searchNext();
     this.isHurried &&= this.isSearching;
@@ -104,7 +126,7 @@ export class VanishedLinks implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#unchanged[Symbol.dispose]();
+    this.#watches[Symbol.dispose]();
   }
 
   get #isLarge(): boolean {
@@ -115,7 +137,7 @@ export class VanishedLinks implements Disposable {
     if (this.#reasons > 0 || this.#owesSearch) this.#begin();
     for (const beganAtMs = performance.now(); this.isSearching; yield) {
       const isLimited = this.#isLarge && !this.tracked.hasProgramEnded;
-      if (isLimited && performance.now() - beganAtMs > WAIT_MS[this.#unchanged.isFull ? "comparing" : "watching"]) {
+      if (isLimited && performance.now() - beganAtMs > WAIT_MS[this.#watches.isFull ? "comparing" : "watching"]) {
         break;
       }
       this.#searchNext();
@@ -124,36 +146,37 @@ export class VanishedLinks implements Disposable {
   }
 
   #begin(): void {
-    this.#unchanged.drain();
+    this.#watches.drain();
     this.#reasons = 0;
     this.#owesSearch = false;
-    this.#remaining = [];
-    for (const file of this.tracked.files.values()) {
-      if (file.stamp !== undefined && !this.#unchanged.has(file)) this.#remaining.push(file);
-    }
+    const { views } = this.tracked.files;
+    this.#remaining = this.#watches.unwatched().map((path) => views.get(path)!).filter(({ stamp }) =>
+      stamp !== undefined
+    );
   }
 
   #searchNext(): void {
     const { folder, hasProgramEnded } = this.tracked;
-    const file = this.#remaining.pop()!;
-    if (file.isReplaced) return;
+    const { done, value: file } = this.#remaining!.next();
+    if (done) return this.#remaining = undefined;
     // The watch comes first, so that no change falls between the two.
-    if (this.#isLarge && !hasProgramEnded) this.#unchanged.add(file, `${folder.path}/${file.path}`);
+    if (this.#isLarge && !hasProgramEnded) this.#watches.watch(file.path, `${folder.path}/${file.path}`);
     this.compare(file);
   }
 
   /** Announces a file if it differs from its stamp. */
-  compare(file: TrackedFile): void {
+  compare({ path, stamp, isReplaced }: FileView): void {
     const { tracked } = this;
-    const { stamp } = file;
-    if (stamp === undefined) return;
+    if (stamp === undefined || isReplaced) return;
     // A reader reports a path that cannot be read.
-    const found = orElse(() => statusOf(`${tracked.folder.path}/${file.path}`), undefined);
+    const found = orElse(() => statusOf(`${tracked.folder.path}/${path}`), undefined);
     const isWritten = found?.size !== stamp.size || found.mtimeNs !== stamp.mtimeNs;
     if (found === undefined || (!isWritten && found.ctimeNs === stamp.ctimeNs)) return;
+    const file = tracked.files.get(path)!;
+    const before = file.stamp;
     tracked.drain();
     if (file.isReplaced) return;
-    if (file.stamp === stamp) {
+    if (file.stamp === before) {
       if (isWritten) file.onEvent(IN.MODIFY);
       else file.stamp = stampOf(found);
       this.followUntilClosed(file);

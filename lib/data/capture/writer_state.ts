@@ -9,6 +9,18 @@ const REOPEN_MS = 50;
 /** A file that is open for longer is not simply being written anew. */
 const OPEN_MS_MAX = 2 * SECOND;
 
+/** A `WriterState` in JSON. */
+export type PagedWriter = [
+  closes: number,
+  unseenWrites: number,
+  state: State,
+  hasUnclosedWrite: boolean,
+  closedAtMs: number | null,
+  openedAtMs: number,
+];
+
+type State = "closed" | "unsure" | "open";
+
 /**
  * Tracks whether a plain file is open for writing. Events usually show this, but `truncate` and `link` cause no close
  * event, so then the kernel is asked.
@@ -19,10 +31,29 @@ export class WriterState {
   unseenWrites = 0;
   /** Whether the file has been overwritten while it stayed open, and no write log has said where. */
   isOverwritten = false;
-  #state: "closed" | "unsure" | "open" = "unsure";
+  #state: State = "unsure";
   #hasUnclosedWrite = false;
   #closedAtMs = -Infinity;
   #openedAtMs = performance.now();
+
+  /** Reverses `pageOut`. */
+  static pageIn([closes, unseenWrites, state, hasUnclosedWrite, closedAtMs, openedAtMs]: PagedWriter): WriterState {
+    const writer = new WriterState();
+    writer.closes = closes;
+    writer.unseenWrites = unseenWrites;
+    writer.#state = state;
+    writer.#hasUnclosedWrite = hasUnclosedWrite;
+    writer.#closedAtMs = closedAtMs ?? -Infinity;
+    writer.#openedAtMs = openedAtMs;
+    return writer;
+  }
+
+  /** Returns the state of a file that is not overwritten. */
+  pageOut(): PagedWriter {
+    const closedAtMs = this.#closedAtMs === -Infinity ? null : Math.round(this.#closedAtMs);
+    const openedAtMs = Math.round(this.#openedAtMs);
+    return [this.closes, this.unseenWrites, this.#state, this.#hasUnclosedWrite, closedAtMs, openedAtMs];
+  }
 
   get isKnownClosed(): boolean {
     return this.#state === "closed";

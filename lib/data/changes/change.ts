@@ -58,7 +58,7 @@ export function parentOf(path: string): string {
 }
 
 /** Whether a path is one of `paths`, or below one. */
-export function isWithin(paths: ReadonlySet<string>, path: string): boolean {
+export function isWithin(paths: Pick<ReadonlySet<string>, "has">, path: string): boolean {
   for (let above = path; above !== ""; above = parentOf(above)) if (paths.has(above)) return true;
   return false;
 }

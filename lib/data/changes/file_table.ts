@@ -1,17 +1,10 @@
-import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
+import { KIB, MalformedError } from "../../base/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
+import { PagedMap, type ReadonlyPagedMap } from "../paged/mod.ts";
 import { bucketOf, BUCKETS, digestOf } from "./bucket_digests.ts";
-import {
-  type Attributes,
-  type Change,
-  decodeChanges,
-  encodeChanges,
-  hasUtf8Names,
-  parentOf,
-  readAttributes,
-  writeAttributes,
-} from "./change.ts";
+import { type Attributes, type Change, hasUtf8Names, parentOf } from "./change.ts";
 import { HardLinks } from "./hard_links.ts";
+import { blockCount, ENTRY_CODEC, type FileEntry, type TableEntry } from "./table_entry.ts";
 
 /**
  * The block size of files that are not databases. It exceeds every page size, so the block size shows whether a file is
@@ -23,35 +16,10 @@ export const PLAIN_BLOCK_BYTES = 128 * KIB;
  * memory.
  */
 export const BLOCKS_MAX = 2 ** 25;
-const PIECE_BYTES = 256 * KIB;
-/** The flags of an encoded entry. */
-const HAS_ATTRIBUTES = 1;
-const IS_FOREIGN = 2;
 const SQLITE_MAGIC = "SQLite format 3\0";
 
-interface WithAttributes {
-  /** Undefined from any other change of the entry, or of an entry in it, until the next "attributes" change. */
-  attributes?: Attributes | undefined;
-}
-
-/** A file, and a hash of each of its blocks. */
-export interface FileEntry extends Extract<Change, { kind: "file" }>, WithAttributes {
-  mode: number;
-  /** The hash of each block, or 0 for a block that was not written. The array may be longer than the file needs. */
-  readonly hashes: BigUint64Array;
-  /** The XOR of all `hashes`. */
-  sum: bigint;
-}
-
-interface FolderEntry extends WithAttributes {
-  readonly kind: "folder";
-  readonly path: string;
-  /** See `foreign_folders.ts`. */
-  readonly isForeign?: boolean;
-}
-
-/** A table's entry for one path. */
-export type TableEntry = FileEntry | FolderEntry | Extract<Change, { kind: "link" }> & WithAttributes;
+/** The entries that a clone may share with its table. */
+const shared = new WeakSet<TableEntry>();
 
 /**
  * Returns a file's block size from its first 18 bytes: the page size for a SQLite database, and otherwise
@@ -77,42 +45,15 @@ export function hashBlock(bytes: Uint8Array, index: number): bigint {
  */
 export class FileTable {
   readonly hardLinks: HardLinks = new HardLinks();
-  #entries = new Map<string, TableEntry>();
-  /** The paths whose entries no clone shares. Undefined while the table has no clone, and is none. */
-  #unshared: Set<string> | undefined;
+  #entries = new PagedMap(ENTRY_CODEC);
   readonly #digests = new BigUint64Array(BUCKETS);
-  /** The paths in each folder. The index is built at its first use. */
-  #children: Map<string, Set<string>> | undefined;
   #checksum = 0n;
   /** The part of the checksum that comes from entries with names that are not UTF-8. */
   #nonUtf8Checksum = 0n;
   #blocks = 0;
 
-  /** Decodes the output of `encode`. Throws MalformedError. */
-  static decode(pieces: readonly Uint8Array[]): FileTable {
-    const table = new FileTable();
-    const reader = new ByteReader(Buffer.concat(pieces));
-    while (reader.left > 0) {
-      const [change] = decodeChanges(reader.block(8 * KIB, "an entry"));
-      if (change?.kind === "hardlink") {
-        table.hardLinks.add(table.#file(change.path).path, table.#file(change.from).path);
-        continue;
-      }
-      const flags = reader.uint8("flags");
-      const attributes = flags & HAS_ATTRIBUTES ? readAttributes(reader) : undefined;
-      if (change?.kind === "file") {
-        const hashes = new BigUint64Array(new Uint8Array(reader.view(8 * blockCount(change), "hashes")).buffer);
-        table.set({ ...change, hashes, sum: hashes.reduce((sum, hash) => sum ^ hash, 0n), attributes });
-      } else if (change?.kind === "link") table.set({ ...change, attributes });
-      else if (change?.kind === "folder") {
-        table.set({ kind: "folder", path: change.path, attributes, isForeign: (flags & IS_FOREIGN) !== 0 });
-      } else throw new MalformedError("a table has an entry of a wrong kind");
-    }
-    return table;
-  }
-
-  /** The entries by path. A folder comes before its contents. */
-  get entries(): ReadonlyMap<string, TableEntry> {
+  /** The entries by path. A folder comes before its contents. An entry need not show the table's later changes. */
+  get entries(): ReadonlyPagedMap<TableEntry> {
     return this.#entries;
   }
 
@@ -136,13 +77,16 @@ export class FileTable {
     return checksum === this.checksum || checksum === (this.#checksum ^ this.#nonUtf8Checksum).toString(16);
   }
 
-  /** Lists the paths directly in a folder. */
-  childrenOf(folder: string): string[] {
-    if (this.#children === undefined) {
-      this.#children = new Map();
-      for (const path of this.#entries.keys()) this.#index(path);
-    }
-    return [...this.#children.get(folder) ?? []];
+  /** Yields the paths directly in a folder. */
+  childrenOf(folder: string): IteratorObject<string> {
+    return this.#entries.keys(folder === "" ? "" : `${folder}/`).filter((path) => parentOf(path) === folder);
+  }
+
+  /** Returns the entry of a file that gets another name. Throws MalformedError. */
+  file(path: string): FileEntry {
+    const entry = this.#entries.get(path);
+    if (entry?.kind === "file") return entry;
+    throw new MalformedError(`${JSON.stringify(path)} gets another name, but is no file`);
   }
 
   /** Applies a change. Throws MalformedError if it does not fit the table. */
@@ -165,20 +109,23 @@ export class FileTable {
   /** Adds or replaces an entry without copying it. If two tables share an entry, a change of one corrupts the other. */
   set(entry: TableEntry): void {
     const before = this.#entries.get(entry.path);
-    if (before === undefined) this.#index(entry.path);
-    else this.#toggleInChecksum(before);
+    if (before !== undefined) this.#toggleInChecksum(before);
     this.#toggleInChecksum(entry);
     this.#blocks += blockCount(entry) - blockCount(before);
     this.#entries.set(entry.path, entry);
-    this.#unshared?.add(entry.path);
+  }
+
+  /** Deletes the entry of a path, but none below it. */
+  delete(path: string): void {
+    const entry = this.#entries.get(path);
+    if (entry !== undefined) this.#delete(entry);
   }
 
   /** Returns a table of the entries that `keeps` accepts. The two tables share each entry until one changes it. */
   clone(keeps?: (entry: TableEntry) => boolean): FileTable {
     const table = new FileTable();
-    table.#entries = new Map(this.#entries);
-    table.#unshared = new Set();
-    this.#unshared = new Set();
+    table.#entries = this.#entries.clone();
+    for (const entry of this.#entries.valuesInHeap()) shared.add(entry);
     table.#checksum = this.#checksum;
     table.#nonUtf8Checksum = this.#nonUtf8Checksum;
     table.#blocks = this.#blocks;
@@ -187,28 +134,6 @@ export class FileTable {
     if (keeps === undefined) return table;
     for (const entry of this.#entries.values()) if (!keeps(entry)) table.#delete(entry);
     return table;
-  }
-
-  /** Encodes the table in pieces of at most 256 KiB. `includes` must accept all hard links. */
-  encode(includes: (path: string) => boolean = () => true): Uint8Array[] {
-    const writer = new ByteWriter();
-    for (const entry of this.#entries.values()) {
-      if (!includes(entry.path)) continue;
-      writer.block(encodeChanges([entry]));
-      writer.uint8(
-        (entry.attributes ? HAS_ATTRIBUTES : 0) | (entry.kind === "folder" && entry.isForeign ? IS_FOREIGN : 0),
-      );
-      if (entry.attributes) writeAttributes(writer, entry.attributes);
-      if (entry.kind === "file") writer.raw(new Uint8Array(entry.hashes.buffer, 0, 8 * blockCount(entry)));
-    }
-    for (const [path, from] of this.hardLinks.pairs()) {
-      writer.block(encodeChanges([{ kind: "hardlink", path, from }]));
-    }
-    const bytes = writer.finish();
-    return Array.from(
-      { length: Math.ceil(bytes.length / PIECE_BYTES) },
-      (_, index) => bytes.subarray(index * PIECE_BYTES, (index + 1) * PIECE_BYTES),
-    );
   }
 
   #write(entry: TableEntry | undefined, { path, offset, bytes }: Extract<Change, { kind: "write" }>): void {
@@ -244,7 +169,7 @@ export class FileTable {
   }
 
   #addName({ kind, path, from }: Extract<Change, { from: string }>): void {
-    const source = this.#file(from);
+    const source = this.file(from);
     if (kind === "hardlink") this.#assertRoom(path, blockCount(source));
     this.set({ ...source, path, hashes: source.hashes.slice() });
     this.hardLinks.add(path, from);
@@ -270,35 +195,25 @@ export class FileTable {
     entry.attributes = attributes;
   }
 
-  /** Returns a path's entry, after copying it if a clone may share it. */
+  /** Returns a path's entry, which the caller may change in place until the next change of another one. */
   #toChange(path: string): TableEntry | undefined {
-    const entry = this.#entries.get(path);
-    if (entry === undefined || this.#unshared === undefined || this.#unshared.has(path)) return entry;
-    const copy = entry.kind === "file" ? { ...entry, hashes: entry.hashes.slice() } : { ...entry };
-    this.#entries.set(path, copy);
-    this.#unshared.add(path);
-    return copy;
+    let entry = this.#entries.get(path);
+    if (entry === undefined) return undefined;
+    if (shared.has(entry)) entry = entry.kind === "file" ? { ...entry, hashes: entry.hashes.slice() } : { ...entry };
+    this.#entries.set(path, entry);
+    return entry;
   }
 
   #remove(entry: TableEntry): void {
-    const { kind, path } = entry;
-    for (const child of kind === "folder" ? this.childrenOf(path) : []) this.#remove(this.#entries.get(child)!);
+    for (const below of entry.kind === "folder" ? this.#entries.values(`${entry.path}/`) : []) this.#delete(below);
     this.#delete(entry);
   }
 
   #delete(entry: TableEntry): void {
-    const { path } = entry;
-    this.#unshared?.delete(path);
     this.#toggleInChecksum(entry);
     this.#blocks -= blockCount(entry);
-    this.#entries.delete(path);
-    this.hardLinks.delete(path);
-    this.#children?.delete(path);
-    this.#children?.get(parentOf(path))?.delete(path);
-  }
-
-  #index(path: string): void {
-    this.#children?.set(parentOf(path), (this.#children.get(parentOf(path)) ?? new Set<string>()).add(path));
+    this.#entries.delete(entry.path);
+    this.hardLinks.delete(entry.path);
   }
 
   #toggleInChecksum(entry: TableEntry): void {
@@ -308,20 +223,10 @@ export class FileTable {
     if (!hasUtf8Names(entry)) this.#nonUtf8Checksum ^= hash;
   }
 
-  #file(path: string): FileEntry {
-    const entry = this.#entries.get(path);
-    if (entry?.kind === "file") return entry;
-    throw new MalformedError(`${JSON.stringify(path)} gets another name, but is no file`);
-  }
-
   #assertRoom(path: string, addedBlocks: number): void {
     if (this.#blocks + addedBlocks <= BLOCKS_MAX) return;
     throw new MalformedError(`with ${JSON.stringify(path)} the folder has more than ${BLOCKS_MAX} pages and blocks`);
   }
-}
-
-function blockCount(entry: Change | undefined): number {
-  return entry?.kind === "file" ? Math.ceil(entry.size / entry.blockBytes) : 0;
 }
 
 function hashEntry(entry: TableEntry): bigint {

@@ -13,6 +13,7 @@ import { errorCode, MalformedError, MIB, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
+import { PagedMap, PagedSet } from "../paged/mod.ts";
 import { afterLease } from "./after_lease.ts";
 import type { Change } from "./change.ts";
 import {
@@ -33,9 +34,9 @@ const FLUSH_BYTES = 32 * MIB;
 
 /** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
 export class FolderWriter implements Disposable {
-  readonly #unsynced = new Set<string>();
+  readonly #unsynced = new PagedSet();
   /** The files of this batch. Each gets its mode and its time when it is closed, because writing changes both. */
-  readonly #files = new Map<string, Extract<Change, { kind: "file" }>>();
+  readonly #files = new PagedMap<readonly [mode: number, modifiedMs: number]>();
   /** The open file, with its size and mode on the disk. A batch may write many files, so no call repeats these. */
   #open: { readonly path: string; readonly fd: number; size: number; readonly mode: number | undefined } | undefined;
   /** The folders that this batch has found, until it removes one of them. */
@@ -61,7 +62,7 @@ export class FolderWriter implements Disposable {
         this.#flush ??= Promise.allSettled([this.#flushFile(path)]);
       }
     } else if (change.kind === "file") {
-      this.#files.set(path, change);
+      this.#files.set(path, [change.mode, change.modifiedMs]);
       const fd = await this.#file(path);
       if (this.#open!.size !== change.size) ftruncateSync(fd, this.#open!.size = change.size);
     } else {
@@ -155,7 +156,7 @@ export class FolderWriter implements Disposable {
     if (this.#open === undefined) return;
     const { fd, path, mode: before } = this.#open;
     this.#open = undefined;
-    const { mode, modifiedMs } = this.#files.get(path)!;
+    const [mode, modifiedMs] = this.#files.get(path)!;
     using _ = ownedFile(fd);
     if (before !== mode) fchmodSync(fd, readableMode(mode, false));
     futimesSync(fd, modifiedMs / SECOND, modifiedMs / SECOND);

@@ -12,7 +12,7 @@ export function isForeign({ dev, uid }: BigIntStats, device: bigint): boolean {
 }
 
 /** Whether a table has a foreign folder at this path. */
-export function isForeignFolder(table: FileTable, path: string): boolean {
+function isForeignFolder(table: FileTable, path: string): boolean {
   const entry = table.entries.get(path);
   return entry?.kind === "folder" && entry.isForeign === true;
 }
@@ -26,7 +26,7 @@ export function touchesForeignFolder(table: FileTable, path: string): boolean {
 }
 
 function hasForeignFolder(table: FileTable, path: string): boolean {
-  const entry = table.entries.get(path);
-  return entry?.kind === "folder" &&
-    (entry.isForeign || table.childrenOf(path).some((child) => hasForeignFolder(table, child)));
+  if (table.entries.get(path)?.kind !== "folder") return false;
+  return isForeignFolder(table, path) ||
+    table.entries.values(`${path}/`).some((entry) => entry.kind === "folder" && entry.isForeign === true);
 }

@@ -43,4 +43,6 @@ export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";
 export { copyWithHoles, hashZeros, isZeros, runsOf, SECTOR_BYTES, zeros } from "./sparse_files.ts";
 export { syncPaths } from "./sync_paths.ts";
+export { decodeTable, encodeTable, estimateEncodedBytes } from "./table_encoding.ts";
+export { ENTRY_CODEC, type FileEntry, hashesOf, type PagedEntry, pagedHashes, type TableEntry } from "./table_entry.ts";
 export { decodeDifference, encodeDifference } from "./table_difference.ts";

@@ -5,15 +5,9 @@ import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts"
 import { isLinkIntoPackage } from "../../package/mod.ts";
 import { type Attributes, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
 import { attributesOf, identityOf, linkTarget, namesIn, openToRead, statusOf } from "./disk_entries.ts";
-import {
-  blockBytesOf,
-  type FileEntry,
-  FileTable,
-  hashBlock,
-  PLAIN_BLOCK_BYTES,
-  type TableEntry,
-} from "./file_table.ts";
+import { blockBytesOf, FileTable, hashBlock, PLAIN_BLOCK_BYTES } from "./file_table.ts";
 import { isForeign } from "./foreign_folders.ts";
+import type { FileEntry, TableEntry } from "./table_entry.ts";
 
 /** Whether Cell itself created this file in a data folder. Each node creates its own. */
 export function isCellFile(absolutePath: string | Buffer, isLink: boolean): boolean {
@@ -118,7 +112,7 @@ function* compareFiles(
   skips: (entry: FileEntry) => boolean,
 ): Generator<void, string | undefined, void> {
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
-  for (const path of [...table.entries.keys()]) {
+  for (const path of table.entries.keys()) {
     for (let offset = 0;; offset += buffer.length) {
       const entry = table.entries.get(path);
       if (entry?.kind !== "file" || offset > entry.size || skips(entry)) break;

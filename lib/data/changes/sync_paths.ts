@@ -1,6 +1,7 @@
 import { readFileSync, realpathSync, statfsSync } from "node:fs";
 import { release } from "node:os";
 import { orElse } from "../../base/mod.ts";
+import { takeNext } from "../paged/mod.ts";
 
 /** The number of files that are synced concurrently, so that they share a flush of the drive. */
 const SYNCS_AT_ONCE = 16;
@@ -16,13 +17,14 @@ const FILE_SYSTEMS = [0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x794c7630, 0x
  */
 export async function syncPaths(
   folder: string,
-  paths: ReadonlySet<string>,
+  paths: { readonly size: number; values(): Iterator<string, unknown> },
   syncOne: (path: string) => Promise<void>,
 ): Promise<void> {
   const whole = paths.size > SINGLE_SYNCS_MAX ? orElse(() => startFileSystemSync(folder), undefined) : undefined;
   try {
-    for (let at = 0, all = [...paths]; at < all.length && whole?.exitCode !== 0; at += SYNCS_AT_ONCE) {
-      await Promise.all(all.slice(at, at + SYNCS_AT_ONCE).map(syncOne));
+    const remaining = paths.values();
+    for (let next; whole?.exitCode !== 0 && (next = takeNext(remaining, SYNCS_AT_ONCE)).length > 0;) {
+      await Promise.all(next.map(syncOne));
     }
   } finally {
     whole?.kill();

@@ -1,4 +1,4 @@
-import { orElse, SECOND } from "../../base/mod.ts";
+import { orElse, periodicYield, SECOND } from "../../base/mod.ts";
 import {
   type Change,
   type FileEntry,
@@ -7,6 +7,7 @@ import {
   PLAIN_BLOCK_BYTES,
   statusOf,
 } from "../changes/mod.ts";
+import { PagedMap, PagedSet } from "../paged/mod.ts";
 import type { CheckPace } from "../replication/mod.ts";
 import { isKeyPath } from "../watch/mod.ts";
 
@@ -24,8 +25,8 @@ export class DamageCheck {
   /** The wall time at which all contents were known. */
   #knownAtMs = Date.now();
   /** The time of the batch's end, for each file that was created since. */
-  readonly #createdAtMs = new Map<string, number>();
-  readonly #creating = new Set<string>();
+  readonly #createdAtMs = new PagedMap<number>();
+  readonly #creating = new PagedSet();
 
   /** The table must describe the folder now. */
   constructor(private readonly folder: string, private readonly table: FileTable) {}
@@ -58,7 +59,11 @@ export class DamageCheck {
     if (await findDamage(this.folder, this.table, betweenBatches, skips) !== undefined) return true;
     if (!isWhole) return false;
     this.#knownAtMs = beganAtMs;
-    for (const [path, atMs] of this.#createdAtMs) if (atMs < beganAtMs) this.#createdAtMs.delete(path);
+    const step = periodicYield();
+    for (const path of this.#createdAtMs.keys()) {
+      if (this.#createdAtMs.get(path)! < beganAtMs) this.#createdAtMs.delete(path);
+      await step();
+    }
     return false;
   }
 

@@ -16,8 +16,10 @@ import { join } from "node:path";
 import { Random } from "../../base/sim/mod.ts";
 import {
   type Change,
+  decodeTable,
   encodeChanges,
-  FileTable,
+  encodeTable,
+  type FileTable,
   FolderWriter,
   PLAIN_BLOCK_BYTES,
   scanFolder,
@@ -71,7 +73,7 @@ function opened(): FolderCopy {
 
 async function following(setAsideUnless?: string): Promise<FolderCopy> {
   const copy = opened();
-  table = FileTable.decode((await copy.follow(FOLLOWER, setAsideUnless)).encode());
+  table = await decodeTable(encodeTable(await copy.follow(FOLLOWER, setAsideUnless)));
   return copy;
 }
 

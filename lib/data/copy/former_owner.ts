@@ -1,6 +1,6 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import { foldLogs } from "../capture/mod.ts";
-import { type FileTable, FolderWriter, scanFolder, touchesForeignFolder } from "../changes/mod.ts";
+import { type FileTable, FolderWriter, scanFolder, type TableEntry, touchesForeignFolder } from "../changes/mod.ts";
 import type { FolderCopyOptions } from "./copy_options.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { setAsideExcluded } from "./set_aside.ts";
@@ -55,11 +55,12 @@ export class FormerOwner {
     const { folder, metaFolder, exclude } = this.options;
     const isReleased = stored?.role === "released" && !stored.isForced;
     const synced = isReleased ? known ?? this.#alwaysReplicatedPart(table, stored) : undefined;
-    const others = [...table.entries.values()].filter(({ path }) => !synced?.entries.has(path));
-    const removable = others.filter(({ kind, path }) => kind !== "folder" && !touchesForeignFolder(table, path));
+    const others = (): IteratorObject<TableEntry> =>
+      table.entries.keys().filter((path) => !synced?.entries.has(path)).map((path) => table.entries.get(path)!);
+    const removable = others().filter(({ kind, path }) => kind !== "folder" && !touchesForeignFolder(table, path));
     await setAsideExcluded(folder, removable, [...stored?.exclude ?? [], ...exclude()], metaFolder);
     using writer = new FolderWriter(folder);
-    writer.markUnsynced(others);
+    writer.markUnsynced(others());
     await writer.sync();
   }
 

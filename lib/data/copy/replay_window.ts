@@ -1,4 +1,5 @@
 import { type Change, isWithin, parentOf } from "../changes/mod.ts";
+import { PagedSet } from "../paged/mod.ts";
 
 /**
  * A run of changes that can be replayed, whichever of them had reached the disk before a crash.
@@ -11,7 +12,7 @@ export class ReplayWindow {
   /** The paths of all changes. */
   readonly #changed = new PathSet();
   /** The paths of the changes that remove everything below them. */
-  readonly #replaced = new Set<string>();
+  readonly #replaced = new PagedSet();
   /** Both paths of each rename and hard link. */
   readonly #fixed = new PathSet();
 
@@ -42,7 +43,7 @@ export class ReplayWindow {
 
 /** A set of paths that also knows the folders above them. */
 class PathSet {
-  readonly paths = new Set<string>();
+  readonly paths = new PagedSet();
   readonly #folders = new Set<string>();
 
   add(path: string): void {

@@ -66,14 +66,15 @@ export async function setAsideFork(folder: string, table: FileTable, metaFolder:
  */
 export async function setAsideExcluded(
   folder: string,
-  files: readonly TableEntry[],
+  files: Iterable<TableEntry>,
   exclude: readonly string[],
   metaFolder: string,
 ): Promise<void> {
   if (exclude.length === 0) return;
   const filter = new PathFilter(exclude);
   const paths = new Set<string>();
-  const excluded = files.filter(({ path }) => filter.ignores(path, false) && !isNeverCopied(path, false));
+  const excluded = Iterator.from(files).filter(({ path }) => filter.ignores(path, false) && !isNeverCopied(path, false))
+    .toArray();
   if (excluded.length === 0) return;
   makeMetaFolder(metaFolder);
   assertRoomFor(excluded, folder, metaFolder);
@@ -119,9 +120,7 @@ export function overwrittenPaths(change: Change, table: FileTable): string[] {
  */
 export async function setAside(folder: string, table: FileTable, path: string, target: string): Promise<void> {
   const isFolder = path === "" || table.entries.get(path)?.kind === "folder";
-  const paths = isFolder
-    ? [...table.entries.keys()].filter((one) => path === "" || one.startsWith(`${path}/`))
-    : [path];
+  const paths = isFolder ? table.entries.keys(path === "" ? "" : `${path}/`) : [path].values();
   for (
     const one of paths.filter((one) => table.entries.get(one)?.kind === "file" && !statusOf(joinPath(target, one)))
   ) {

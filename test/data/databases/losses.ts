@@ -188,7 +188,7 @@ class History {
 
 async function contentsOf(machine: string): Promise<string[]> {
   const { entries } = await scanFolder(join(machine, "data"));
-  return Array.from(entries, ([path, entry]) => entry.kind === "file" ? `${path} ${entry.size} ${entry.sum}` : path)
+  return Array.from(entries.values(), (one) => one.kind === "file" ? `${one.path} ${one.size} ${one.sum}` : one.path)
     .sort();
 }
 

@@ -1,0 +1,138 @@
+import { describe, expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
+import { holdsWithin, MINUTE } from "../../base/mod.ts";
+import type { Random } from "../../base/sim/mod.ts";
+import { forEachFixedSeed, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
+import { FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
+import { describeTree } from "../changes/testing/mod.ts";
+import { HEAP_ENTRIES_MAX } from "../paged/mod.ts";
+import { CLOCK_TICK_MS } from "../watch/mod.ts";
+import { FileImage } from "./file_image.ts";
+import { FolderReader } from "./folder_reader.ts";
+import { trackFolder } from "./open_capture.ts";
+import { runSteps } from "./steps.ts";
+import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
+import { TrackedFile } from "./tracked_file.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
+
+const FOLDERS = 3;
+const FILES = FOLDERS * HEAP_ENTRIES_MAX;
+const PATHS = Array.from({ length: FILES }, (_, at) => `${at % FOLDERS}/${at}`);
+
+const track = ({ path }: CapturedFolder): TrackedFolder => trackFolder(path, { exclude: () => [], pids: () => [] });
+
+function copyOf(tracked: TrackedFolder, { top }: CapturedFolder): TestCopy {
+  return new TestCopy(fs.mkdtempSync(`${top}/copy-`), new FolderReader(tracked, new FileTable()));
+}
+
+/** Writes the files, and waits until their times show that they are older than any hash. */
+async function largeFolder(): Promise<CapturedFolder> {
+  const folder = new CapturedFolder();
+  for (const path of PATHS) folder.write(path);
+  const writtenAtMs = Date.now();
+  await holdsWithin(MINUTE, () => Date.now() > writtenAtMs + 3 * CLOCK_TICK_MS);
+  return folder;
+}
+
+/** Makes one change, of a file that exists or of a whole folder. */
+function changeAtRandom(folder: CapturedFolder, random: Random, name: string): void {
+  const parents = fs.readdirSync(folder.path);
+  const parent = random.pick(parents);
+  const path = `${parent}/${random.pick(fs.readdirSync(folder.at(parent)))}`;
+  const [at, fresh] = [folder.at(path), folder.at(`${random.pick(parents)}/${name}`)];
+  if (random.integer(0, 60) === 0) return fs.renameSync(folder.at(parent), folder.at(name));
+  random.pick([
+    () => fs.writeFileSync(at, Buffer.alloc(Math.min(100, fs.statSync(at).size), name)),
+    () => fs.appendFileSync(at, Buffer.alloc(random.pick([1, PLAIN_BLOCK_BYTES]), name)),
+    () => fs.writeFileSync(fresh, name),
+    () => fs.chmodSync(at, random.pick([0o600, 0o640])),
+    () => fs.renameSync(at, fresh),
+    () => fs.linkSync(at, fresh),
+    () => fs.rmSync(at),
+    () => {
+      fs.linkSync(at, fresh);
+      fs.appendFileSync(fresh, name);
+      fs.rmSync(fresh);
+    },
+  ])();
+}
+
+describe.skipIf(process.platform !== "linux")("a folder with more files than the heap keeps", () => {
+  test("is copied whole, and few of its files stay in the heap", async () => {
+    using folder = await largeFolder();
+    using tracked = track(folder);
+    const copy = copyOf(tracked, folder);
+    await copy.pull();
+    await new Promise(setImmediate);
+    expect(describeTree(copy.path)).toEqual(describeTree(folder.path));
+    expect([tracked.files.size, tracked.blocks]).toEqual([FILES + FOLDERS, FILES]);
+    expect(tracked.files.inHeap().length).toBeLessThan(FILES / 2);
+  }, MINUTE);
+
+  test("keeps the hashes of its unchanged files across lost events and a rename", async () => {
+    using folder = await largeFolder();
+    using tracked = track(folder);
+    const copy = copyOf(tracked, folder);
+    await copy.pull();
+    using hashed = spyOn(FileImage.prototype, "hashRun");
+    folder.write(PATHS[0]!, "new");
+    tracked.startOver();
+    await copy.pull();
+    fs.renameSync(folder.at("1"), folder.at("renamed"));
+    expect([await copy.pull(), hashed.mock.calls.length, tracked.blocks]).toEqual([0, 1, FILES]);
+    expect(describeTree(copy.path)).toEqual(describeTree(folder.path));
+  }, MINUTE);
+
+  test("reaches a prompt and a stalled copy, whatever changes", async () => {
+    await forEachFixedSeed(seedCount(1, 10, 100), async (random) => {
+      using folder = await largeFolder();
+      using tracked = track(folder);
+      const [prompt, stalled] = [copyOf(tracked, folder), copyOf(tracked, folder)];
+      await stalled.pull();
+      let changes = 0;
+      const change = (count: number): void => {
+        while (count-- > 0) changeAtRandom(folder, random, `new-${changes++}`);
+      };
+      for (let round = 0; round < 5; round++) {
+        change(40);
+        if (random.integer(0, 3) === 0) tracked.startOver();
+        // Looking at all files pages the changed ones out before any reader has seen them.
+        await runSteps(tracked.catchUp());
+        for (const path of tracked.files.views.keys()) tracked.files.get(path);
+        await new Promise(setImmediate);
+        await prompt.pull();
+        expect(describeTree(prompt.path)).toEqual(describeTree(folder.path));
+      }
+      await stalled.pull();
+      expect(describeTree(stalled.path)).toEqual(describeTree(folder.path));
+      expect(stalled.reader.table.checksum).toBe((await scanFolder(folder.path)).checksum);
+    });
+  }, SOAK_LIMIT_MS);
+
+  test("has a write through a vanished link in the next batch after a takeover", async () => {
+    using folder = await largeFolder();
+    const table = await folder.takeOver();
+    using reader = folder.capture.reader(table);
+    for (const path of [PATHS[0]!, PATHS[1]!]) {
+      fs.linkSync(folder.at(path), folder.at("link"));
+      fs.appendFileSync(folder.at("link"), "more");
+      fs.rmSync(folder.at("link"));
+      const changes = (await Array.fromAsync(reader.read())).flat();
+      expect(changes.filter(({ kind }) => kind === "write").map(({ path }) => path)).toEqual([path]);
+    }
+  }, MINUTE);
+});
+
+test.if(process.platform === "linux")("a file comes back from a page with all its fields", async () => {
+  using folder = new CapturedFolder();
+  using tracked = track(folder);
+  folder.write("a");
+  await copyOf(tracked, folder).pull();
+  const file = tracked.track("a");
+  expect(file.pageOut()).toBeUndefined();
+  file.close();
+  const fieldsOf = (one: TrackedFile): object => ({ ...one, context: undefined, contents: one.plainContents });
+  const before = fieldsOf(file);
+  const stored = JSON.parse(JSON.stringify(file.pageOut()));
+  expect([fieldsOf(TrackedFile.pageIn(tracked, "a", stored)), file.isReplaced]).toEqual([before, true]);
+});
