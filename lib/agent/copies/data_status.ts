@@ -1,18 +1,14 @@
-import { lstatSync } from "node:fs";
 import { join } from "node:path";
-import { counted, nameList, orElse, shellText, takeoverAdvice } from "../../base/mod.ts";
-import { namesIn } from "../../data/changes/mod.ts";
+import { counted, nameList, shellText, takeoverAdvice } from "../../base/mod.ts";
 import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, type Owner, type Replica } from "../../data/replication/mod.ts";
-import { PathFilter } from "../../data/watch/mod.ts";
 import { assertDiskAnswers, home, isUnrestored, UNRESTORED_FILE } from "../../host/home/mod.ts";
-import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
+import { folderOf } from "../../host/sys/file_events/mod.ts";
 import { dataPolicy } from "../../package/data_policy/mod.ts";
 import type { DataSettings } from "../../package/mod.ts";
 import type {
   BackupStatus,
   CopyStatus,
-  DataFile,
   DataSummary,
   NodeDataStatus,
   OwnedDataStatus,
@@ -24,12 +20,10 @@ import type { DataOptions } from "./data_options.ts";
 import { failoverStatus, lacksStayUp } from "./failover_status.ts";
 import type { Transfers } from "./transfers.ts";
 import { filledVolumes, imageVolumesOf } from "./image_volumes.ts";
+import { type FileSummary, LISTED_FILES_MAX, listFiles, NO_FILES } from "./list_files.ts";
 
-const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
 const ONLY_COPY = "They may be the only copy of some writes, so compare them with the service's files";
-/** A file listing yields to the event loop after this many entries. */
-const ENTRIES_PER_TURN = 500;
 
 /** This node's copy of one service's data. */
 export interface LocalCopy {
@@ -51,7 +45,9 @@ export interface LocalCopy {
 export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<NodeDataStatus> {
   const { disk, replica } = copy;
   const followed = await disk.position();
-  const { files, caches } = followed === undefined ? await listFiles(copy) : { files: [], caches: [] };
+  const { summary, caches } = followed === undefined
+    ? await listFiles(copy.folder, copy.settings()?.exclude ?? [])
+    : { summary: NO_FILES, caches: [] };
   const { epoch = 0, fence = 0, role } = disk.state ?? {};
   const wasOwner = role !== "follower" && disk.isIntact();
   const volumes = filledVolumes(copy.folder, copy.imageVolumes() ?? []);
@@ -61,7 +57,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     counter: disk.state && !replica.owner ? counterOfOwner(disk.state) : Number.MAX_SAFE_INTEGER,
     checksum: "",
   };
-  const otherRole = followed ? "follower" : files.length > 0 ? "files" : "none";
+  const otherRole = followed ? "follower" : summary.fileCount > 0 ? "files" : "none";
   const remedy = `Make room, or run \`cell move ${copy.service} ${node} NODE\``;
   const fullDisk = `its writes may fail, because the disk of ${node} is full. ${remedy}`;
   return {
@@ -83,7 +79,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
       ...replica.owner && hasFullDisk(copy.folder) ? [fullDisk] : [],
       ...coverageWarnings(caches, replica.owner?.capture.skewedDatabases ?? []),
     ],
-    owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
+    owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, summary),
     ...copy.backupPlace() !== undefined && { hasBackup: true },
     ...volumes.length > 0 && { filledVolumes: volumes },
   };
@@ -100,8 +96,8 @@ export async function uncopiedStatus(
   const backup = captured?.backup.status ?? null;
   const unprotected = captured?.capture.unprotected.slice(0, LISTED_FILES_MAX) ?? [];
   const folder = join(home(), "data", service);
-  const { files, caches } = await listFiles({ folder, settings: () => settings });
-  const hasFiles = files.some(({ path }) => path !== UNRESTORED_FILE);
+  const { summary, caches } = await listFiles(folder, settings?.exclude ?? []);
+  const hasFiles = summary.files.some(({ path }) => path !== UNRESTORED_FILE);
   const volumes = filledVolumes(folder, imageVolumesOf(local, service) ?? []);
   const copies: CopyStatus[] = [{ node, state: "owner", lagMs: 0, error: null }];
   return {
@@ -115,9 +111,7 @@ export async function uncopiedStatus(
     problem: null,
     ...isUnrestored(service) && { isUnrestored: true },
     warnings: [...backupFindings(service, backup).map(({ text }) => text), ...coverageWarnings(caches, [])],
-    owned: settings === undefined
-      ? null
-      : { wantedCopies: 1, minCopies: 1, copies, ...summaryOf(files), unprotected, backup },
+    owned: settings === undefined ? null : { wantedCopies: 1, minCopies: 1, copies, ...summary, unprotected, backup },
     ...volumes.length > 0 && { filledVolumes: volumes },
   };
 }
@@ -126,7 +120,7 @@ export async function uncopiedStatus(
 export function ownedDataOf(copy: LocalCopy): DataSummary | undefined {
   const { service, disk, replica: { owner } } = copy;
   if (owner === undefined || copy.settings() === undefined) return undefined;
-  const { wantedCopies, minCopies, copies, backup } = ownedStatus(copy, owner, []);
+  const { wantedCopies, minCopies, copies, backup } = ownedStatus(copy, owner, NO_FILES);
   const unprotectedCount = owner.capture.unprotected.length;
   const summary = { service, epoch: disk.state?.epoch ?? 0, wantedCopies, minCopies, copies, unprotectedCount, backup };
   const settings = copy.settings()!;
@@ -167,7 +161,7 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     } else add("files-set-aside", `${where}. ${ONLY_COPY}. Then move the folder away`, { subject: folder });
   }
   if (owner === undefined) return [...findings, ...backupFindings(service, copy.backup())];
-  const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, []);
+  const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, NO_FILES);
   const lacking = copies.filter(({ state }) => state !== "owner" && state !== "in sync");
   const count = copies.length - lacking.length;
   const why = lacking.map(({ node, state, error }) => `${node} is ${state}${error ? ` (${error})` : ""}`).join(", ") ||
@@ -240,7 +234,7 @@ function forkAdvice(service: string, folder: string): string {
 function ownedStatus(
   { settings, backup, nodeName, ownName }: LocalCopy,
   owner: Owner,
-  files: readonly DataFile[],
+  summary: FileSummary,
 ): OwnedDataStatus {
   const others = [...owner.links.values()].map((link): CopyStatus => {
     const { node, id = "", lagMs, isSilent, isFull, isFailing, error = null, failures } = link;
@@ -255,43 +249,9 @@ function ownedStatus(
       { node: nodeName(owner.ports.nodeId()), state: "owner", lagMs: 0, error: null },
       ...others.sort((one, other) => one.node.localeCompare(other.node)),
     ],
-    ...summaryOf(files),
+    ...summary,
     unprotected: owner.capture.unprotected.slice(0, LISTED_FILES_MAX),
     backup: backup(),
     ...settings()!.stayUp && { failover: failoverStatus(owner, settings()!, ownName()) },
   };
-}
-
-function summaryOf(files: readonly DataFile[]): Pick<OwnedDataStatus, "fileCount" | "bytes" | "files"> {
-  return {
-    fileCount: files.length,
-    bytes: files.reduce((total, { bytes }) => total + bytes, 0),
-    files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
-  };
-}
-
-/** Lists the files of a copy, without excluded ones, and its cache folders. The service may change the folder meanwhile. */
-async function listFiles(
-  { folder, settings }: Pick<LocalCopy, "folder" | "settings">,
-): Promise<{ files: DataFile[]; caches: string[] }> {
-  const filter = new PathFilter(settings()?.exclude ?? []);
-  const caches: string[] = [];
-  const sizes = new Map<string, number>();
-  for (let paths: string[] = orElse(() => namesIn(folder), []), count = 1; paths.length > 0; count++) {
-    if (count % ENTRIES_PER_TURN === 0) await new Promise(setImmediate);
-    const path = paths.pop()!;
-    const found = orElse(() => lstatSync(systemPath(joinPath(folder, path))), undefined);
-    if (found === undefined) continue;
-    const isIgnored = filter.ignores(path, found.isDirectory());
-    if (found.isDirectory() && !isIgnored) filter.readTag(path, joinPath(folder, path));
-    if (found.isDirectory() && filter.isCache(path)) caches.push(path);
-    if (isIgnored) continue;
-    if (found.isFile()) sizes.set(path, found.size);
-    for (const name of found.isDirectory() ? orElse(() => namesIn(joinPath(folder, path)), []) : []) {
-      paths.push(`${path}/${name}`);
-    }
-  }
-  const files = [...sizes].filter(([path]) => !sizes.has(/^(.*)-(?:wal|shm|journal)$/.exec(path)?.[1] ?? ""))
-    .map(([path, bytes]) => ({ path: path.toWellFormed(), bytes: bytes + (sizes.get(`${path}-wal`) ?? 0) }));
-  return { files, caches: caches.sort() };
 }
