@@ -3,6 +3,7 @@ import type { Case } from "../../harness/mod.ts";
 import { calls } from "./calls.ts";
 import { defaultPragmas } from "./default_pragmas.ts";
 import { FAILOVER_CASES } from "./failover.ts";
+import { FILE_MEMORY_CASES } from "./file_memory.ts";
 import { KEY_CASES } from "./keys.ts";
 import { LINE_CASES } from "./line.ts";
 import { MANY_FILES_CASES } from "./many_files.ts";
@@ -19,6 +20,7 @@ export const DATA_CASES: readonly Case[] = process.platform === "linux"
     outages,
     ...FAILOVER_CASES,
     ...MANY_FILES_CASES,
+    ...FILE_MEMORY_CASES,
     ...KEY_CASES,
     ...WORKFLOW_CASES,
     newCopy,
