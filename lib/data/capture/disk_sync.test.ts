@@ -1,11 +1,14 @@
 import { Database } from "bun:sqlite";
 import { describe, expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
 import { chmodSync, copyFileSync, mkdtempDisposableSync, renameSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
+import { holdsWithin, MINUTE } from "../../base/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { DiskSync } from "./disk_sync.ts";
 import { runSteps } from "./steps.ts";
+import { CapturedFolder } from "./testing/captured_folder.ts";
 import { TrackedFolder } from "./tracked_folder.ts";
 
 /** A database in WAL mode that was synced once, and has one commit since. */
@@ -57,4 +60,34 @@ describe.if(process.platform === "linux")("a database's main file", () => {
     const { db, sync } = await committedDatabase(cleanup);
     expect(await sync((name) => name === "a.db-wal" && db.run("PRAGMA wal_checkpoint(TRUNCATE)"))).toContain("a.db");
   });
+});
+
+test.if(process.platform === "linux")("a call that outlasts a failed sync spares the next sync no file", async () => {
+  using folder = new CapturedFolder();
+  const { capture } = folder;
+  await capture.syncToDisk();
+  const calls: { readonly name: string; readonly end: fs.NoParamCallback }[] = [];
+  let isHeld = true;
+  const fsync = (fd: number, end: fs.NoParamCallback): void => {
+    calls.push({ name: basename(fs.readlinkSync(`/proc/self/fd/${fd}`)), end });
+    if (!isHeld) end(null);
+  };
+  using _ = spyOn(fs, "fsync").mockImplementation(fsync as typeof fs.fsync);
+  folder.write("slow");
+  const failed = capture.syncToDisk();
+  await holdsWithin(MINUTE, () => calls.length === 2);
+  const [ofFolder, ofFile] = calls.splice(0);
+  ofFolder!.end(new Error("the disk has failed"));
+  await expect(failed).rejects.toThrow("the disk has failed");
+
+  // The file is written anew after so many others that the next sync does not begin with it.
+  for (let count = 0; count < 40; count++) folder.write(`${count}`);
+  fs.rmSync(folder.at("slow"));
+  folder.write("slow");
+  const next = capture.syncToDisk();
+  await holdsWithin(MINUTE, () => calls.length > 0);
+  isHeld = false;
+  for (const { end } of [ofFile!, ...calls]) end(null);
+  await next;
+  expect([ofFile!.name, calls.map(({ name }) => name)]).toEqual(["slow", expect.arrayContaining(["slow"])]);
 });

@@ -83,13 +83,15 @@ export class DiskSync implements PathListener {
       this.#overflows = tracked.overflows;
       this.#hasRenamed = false;
       if (isWhole) await runSteps(this.#addAllButInitial());
-      await syncPaths(tracked.folder.path, this.#running, async (path) => {
+      // A call may outlast a failed sync, and must not take its path from the next one.
+      const running = this.#running;
+      await syncPaths(tracked.folder.path, running, async (path) => {
         const file = tracked.files.getIfInHeap(path);
         await (file?.isDatabase ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
         tracked.drain();
-        this.#running.delete(path);
+        running.delete(path);
       });
-      this.#running.clear();
+      running.clear();
     }
     tracked.folder.assertPresent();
   }
