@@ -30,7 +30,7 @@ export function* findOutsideMappings(tracked: FolderContext): Steps<Set<string>>
 function* largestPlainFiles({ files }: FolderContext): Steps<string[]> {
   const largest: { path: string; blocks: number }[] = [];
   const trim = (): void => void largest.sort((a, b) => b.blocks - a.blocks).splice(CHECKED_FILES_MAX);
-  for (const { path, blocks, inode, isDatabase } of files.snapshot().values()) {
+  for (const { path, blocks, inode, isDatabase } of files.views.values()) {
     // A file whose inode is unknown is read anyway.
     if (inode !== undefined && !isDatabase && largest.push({ path, blocks }) === 2 * CHECKED_FILES_MAX) trim();
     yield;

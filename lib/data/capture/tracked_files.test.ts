@@ -10,6 +10,7 @@ import { CLOCK_TICK_MS } from "../watch/mod.ts";
 import { FileImage } from "./file_image.ts";
 import { FolderReader } from "./folder_reader.ts";
 import { trackFolder } from "./open_capture.ts";
+import { findOutsideMappings } from "./outside_mappings.ts";
 import { runSteps } from "./steps.ts";
 import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
 import { TrackedFile } from "./tracked_file.ts";
@@ -108,6 +109,23 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
       expect(stalled.reader.table.checksum).toBe((await scanFolder(folder.path)).checksum);
     });
   }, SOAK_LIMIT_MS);
+
+  test("has its largest file checked for an outside writer, although that is paged out meanwhile", async () => {
+    using folder = await largeFolder();
+    for (const path of PATHS) folder.write(`${path}-more`);
+    folder.write("largest", new Uint8Array(2 * PLAIN_BLOCK_BYTES));
+    using tracked = track(folder);
+    await copyOf(tracked, folder).pull();
+    folder.open("largest", "r+");
+    tracked.track("largest").close();
+    const steps = findOutsideMappings(tracked);
+    let step = steps.next();
+    for (const path of PATHS) tracked.track(path);
+    await new Promise(setImmediate);
+    expect(tracked.files.getIfInHeap("largest")).toBeUndefined();
+    while (!step.done) step = steps.next();
+    expect([...step.value]).toEqual(["largest"]);
+  }, MINUTE);
 
   test("has a write through a vanished link in the next batch after a takeover", async () => {
     using folder = await largeFolder();

@@ -74,7 +74,7 @@ export class TrackedFiles {
     return this.#byPath.valuesInHeap();
   }
 
-  /** Returns the files that are tracked now, whatever happens to their paths later. */
+  /** Returns the files that are tracked now, whatever happens to their paths later. Their `blocks` may become 0. */
   snapshot(): ReadonlyPagedMap<FileView> {
     return this.#byPath.clone();
   }
