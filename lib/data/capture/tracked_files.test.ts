@@ -154,3 +154,22 @@ test.if(process.platform === "linux")("a file comes back from a page with all it
   const stored = JSON.parse(JSON.stringify(file.pageOut()));
   expect([fieldsOf(TrackedFile.pageIn(tracked, "a", stored)), file.isReplaced]).toEqual([before, true]);
 });
+
+test.if(process.platform === "linux")("a second loss of events does not bring outdated hashes back", async () => {
+  using folder = new CapturedFolder();
+  folder.write("a", "old");
+  using tracked = track(folder);
+  const copy = copyOf(tracked, folder);
+  {
+    // The clock is set back after the hashing, so the file's times do not show the write.
+    using _ = spyOn(Date, "now").mockReturnValue(Date.now() + MINUTE);
+    await copy.pull();
+  }
+  tracked.startOver();
+  while (tracked.watch.listNext());
+  folder.write("a", "new");
+  tracked.drain();
+  tracked.startOver();
+  await copy.pull();
+  expect(copy.text("a")).toBe("new");
+});

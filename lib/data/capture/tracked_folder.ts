@@ -289,8 +289,9 @@ export class TrackedFolder implements FolderContext, Disposable {
     this.announce(path);
   }
 
+  /** Only the latest state counts. If that has no hashes, an event has shown that the earlier ones are outdated. */
   #formerAt(path: string): FileView | undefined {
-    return this.#former.values().map((files) => files.get(path)).find((file) => file?.plainContents !== undefined);
+    return this.#former.values().map((files) => files.get(path)).find((file) => file !== undefined);
   }
 
   /** Gives a file the hashes that it had under another name. `source` is given if the file itself was renamed. */
