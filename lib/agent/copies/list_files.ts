@@ -1,6 +1,6 @@
 import { lstatSync, type Stats } from "node:fs";
 import { orElse, periodicYield } from "../../base/mod.ts";
-import { namesIn } from "../../data/changes/mod.ts";
+import { eachNameIn } from "../../data/changes/mod.ts";
 import { databaseOf, PathFilter } from "../../data/watch/mod.ts";
 import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import type { OwnedDataStatus } from "../../service/agent_api/mod.ts";
@@ -32,9 +32,13 @@ export async function listFiles(
   };
   const step = periodicYield();
   const visit = async (parent: string): Promise<void> => {
-    const names = orElse(() => namesIn(joinPath(folder, parent)), []);
-    const logs = new Set(names.filter((name) => name.endsWith("-wal")));
-    for (const name of names.reverse()) {
+    const logs = new Set<string>();
+    for (const name of readableNames(joinPath(folder, parent))) {
+      if (name.endsWith("-wal")) logs.add(name);
+      const turn = step();
+      if (turn !== undefined) await turn;
+    }
+    for (const name of readableNames(joinPath(folder, parent))) {
       const turn = step();
       if (turn !== undefined) await turn;
       const path = joinPath(parent, name);
@@ -58,4 +62,12 @@ export async function listFiles(
   await visit("");
   keepLargest();
   return { summary, caches: caches.sort() };
+}
+
+function* readableNames(folder: string): Generator<string, void, void> {
+  try {
+    yield* eachNameIn(folder);
+  } catch {
+    // The service has removed the folder, or made it unreadable.
+  }
 }

@@ -64,7 +64,8 @@ export class BackgroundCheck {
       if (++count % PATHS_PER_BLOCK === 0) yield;
       const view = files.views.get(path);
       if (!view?.isSkipped && view?.markedImage === undefined) continue;
-      const file = files.get(path)!;
+      const file = files.get(path);
+      if (file === undefined) continue;
       const wasOpen = opened.has(file);
       if (file.isSkipped && !file.isReplaced) yield* this.#readSkipped(file);
       for (let index = 0; !file.isReplaced && index < (file.markedImage?.blockCount ?? 0); index++, yield) {

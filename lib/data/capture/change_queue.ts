@@ -4,11 +4,14 @@ import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { type Change, decodeChanges, encodeChanges, type FileTable, parentOf } from "../changes/mod.ts";
 import { BlankBlocks } from "./blank_blocks.ts";
 import { type ConfinedFolder, readAt } from "./confined_folder.ts";
+import type { Steps } from "./steps.ts";
 
 /** The size at which a group is closed. Even with one more change, a group stays below 512 KiB. */
 const GROUP_BYTES = 224 * KIB;
 const CHANGE_OVERHEAD_BYTES = 40;
 const GROUPS_IN_MEMORY_MAX = 4 * MIB / GROUP_BYTES;
+/** The number of paths that one change may remove. Every node applies a change in one step. */
+export const REMOVED_PATHS_MAX = 256;
 
 /**
  * A queue of the changes that a reader has found and its caller has not yet consumed. Overflow goes to an unlinked
@@ -49,6 +52,19 @@ export class ChangeQueue implements Disposable {
     for (const reduced of this.#blankBlocks.reduce(change)) this.#append(reduced);
     if (change.kind !== "attributes") this.changedFolders.add(parent);
     if (change.kind === "rename") this.changedFolders.add(parentOf(change.from));
+  }
+
+  /** Call it before a change that removes or replaces a folder. It removes the contents of a large one, path by path. */
+  *emptyIfLarge(folder: string): Steps {
+    const { entries } = this.table;
+    if (entries.keys(`${folder}/`).drop(REMOVED_PATHS_MAX).next().done) return;
+    const folders: string[] = [];
+    for (const { kind, path } of entries.values(`${folder}/`)) {
+      if (kind === "folder") folders.push(path);
+      else this.push({ kind: "remove", path });
+      yield;
+    }
+    for (const path of folders.reverse()) yield void this.push({ kind: "remove", path });
   }
 
   endGroup(): void {

@@ -5,6 +5,7 @@
  */
 import { nameOf } from "../../host/sys/file_events/mod.ts";
 import { type Change, isWithin, parentOf } from "../changes/mod.ts";
+import type { Steps } from "./steps.ts";
 
 /** The properties by which a file is recognized under another name. */
 export interface FileTraits {
@@ -30,14 +31,19 @@ export function hasSameFile({ copied, present }: PathState): boolean {
   return copied.identity === undefined ? stampOf(copied) === stampOf(present) : copied.identity === present.identity;
 }
 
-/** Returns the changes that move the copy's files to their present paths. No path may begin with `draftPrefix`. */
-export function findRenames(states: readonly PathState[], draftPrefix: string): Renaming[] {
-  const changed = states.filter((state) => !hasSameFile(state));
-  const sources = new Set(changed.filter(({ copied }) => copied !== undefined && copied.size > 0));
+/**
+ * Returns the changes that move the copy's files to their present paths. No state may have the same file, and no path
+ * may begin with `draftPrefix`.
+ */
+export function* findRenames(changed: readonly PathState[], draftPrefix: string): Steps<Renaming[]> {
+  const sources = new Set<PathState>();
+  for (const state of changed) yield void ((state.copied?.size ?? 0) > 0 && sources.add(state));
   const renames = new Map<string, Renaming>();
   for (const keyOf of KEYS) {
-    const byKey = Map.groupBy(sources, ({ copied, path }) => keyOf(copied!, path));
+    const byKey = new Map<string | undefined, PathState[]>();
+    for (const source of sources) yield void byKey.getOrInsert(keyOf(source.copied!, source.path), []).push(source);
     for (const { path, present } of changed) {
+      yield;
       const source = present === undefined || renames.has(path) ? undefined : byKey.get(keyOf(present, path))?.pop();
       if (source === undefined) continue;
       sources.delete(source);
@@ -45,9 +51,9 @@ export function findRenames(states: readonly PathState[], draftPrefix: string): 
       const stays = source.present !== undefined && source.copied!.identity === undefined;
       renames.set(path, { kind: stays ? "hardlink" : "rename", path, from: source.path });
     }
-    for (const source of sources) if (source.copied!.identity !== undefined) sources.delete(source);
+    for (const source of sources) yield void (source.copied!.identity !== undefined && sources.delete(source));
   }
-  return inSafeOrder([...renames.values()], draftPrefix);
+  return yield* inSafeOrder(renames, draftPrefix);
 }
 
 /** The ways to recognize a file, the surest first. */
@@ -62,19 +68,21 @@ function stampOf({ size, modifiedNs }: FileTraits): string {
 }
 
 /** First moves each file that another rename would replace to a temporary name, as in a swap or a rotation. */
-function inSafeOrder(renames: readonly Renaming[], draftPrefix: string): Renaming[] {
-  const targets = new Set(renames.map(({ path }) => path));
-  const needed = new Set(renames.flatMap(({ path }) => withParents(path)));
+function* inSafeOrder(byTarget: ReadonlyMap<string, Renaming>, draftPrefix: string): Steps<Renaming[]> {
+  const folders = new Set<string>();
+  for (const target of byTarget.keys()) {
+    for (let above = parentOf(target); above !== ""; above = parentOf(above)) folders.add(above);
+    yield;
+  }
   const drafts: Renaming[] = [];
-  const last = renames.map((rename): Renaming => {
-    if (!needed.has(rename.from) && !isWithin(targets, rename.from)) return rename;
-    const draft = draftPrefix + drafts.length;
-    drafts.push({ ...rename, path: draft });
-    return { kind: "rename", path: rename.path, from: draft };
-  });
-  return [...drafts, ...last];
-}
-
-function withParents(path: string): string[] {
-  return path === "" ? [] : [path, ...withParents(parentOf(path))];
+  const last: Renaming[] = [];
+  for (const rename of byTarget.values()) {
+    if (folders.has(rename.from) || isWithin(byTarget, rename.from)) {
+      const draft = draftPrefix + drafts.length;
+      drafts.push({ ...rename, path: draft });
+      last.push({ kind: "rename", path: rename.path, from: draft });
+    } else last.push(rename);
+    yield;
+  }
+  return drafts.concat(last);
 }

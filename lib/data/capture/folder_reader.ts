@@ -282,14 +282,16 @@ export class FolderReader implements ChangeReader, PathListener {
         throw new CellError("UNAVAILABLE", `reading ${tracked.folder.path}: ${problem}`);
       }
       yield;
-      yield* this.#tree.copyRenames(() => this.#round.values());
+      yield* this.#tree.copyRenames(this.#round);
       for (const path of this.#round) {
         // A path that has just been renamed waits for the next round, which has both names.
         if (this.#newNameOf(path) === undefined) yield* this.#copy(path);
         else this.#changed.add(path);
         yield;
       }
-      for (const folder of new Set(this.#round.values().map(parentOf))) yield void this.#awaitRenamesIn(folder);
+      const folders = new Set<string>();
+      for (const path of this.#round) yield void folders.add(parentOf(path));
+      for (const folder of folders) yield void this.#awaitRenamesIn(folder);
     }
   }
 
@@ -340,7 +342,7 @@ export class FolderReader implements ChangeReader, PathListener {
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
       const vacated = this.#changed.values().filter((path) => isWithin(this.#sources, path) && !tracked.files.has(path))
         .toArray();
-      yield* this.#tree.copyRenames(() => [this.#round, vacated].values().flatMap((paths) => paths));
+      yield* this.#tree.copyRenames([this.#round, vacated].values().flatMap((paths) => paths));
       for (const path of this.#round) {
         // A path that has just been renamed waits for the next full round, which has both names. After the full rounds,
         // a deletion waits for the next batch: no database is read then, so a row in the copy may refer to the file.

@@ -92,6 +92,13 @@ export class PathCopier {
     const entry = this.#entry(path);
     const file = tracked.files.get(path);
     if (tracked.watch.filter.ignores(path, found?.isDirectory() ?? entry?.kind === "folder")) return;
+    if (entry?.kind === "folder" && !found?.isDirectory()) {
+      tracked.folder.assertPresent();
+      const { count } = this.queue;
+      yield* this.queue.emptyIfLarge(path);
+      // That has taken time, in which the program may have changed the path.
+      if (this.queue.count > count) return yield* this.#copyAnyKind(path);
+    }
     if (found?.isFile() && !this.#isSideFile(path)) {
       // The file's folder may be new, and not watched yet.
       if (file === undefined) yield* tracked.catchUp();

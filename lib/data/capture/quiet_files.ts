@@ -63,7 +63,8 @@ export class QuietFiles {
     if (this.#path === undefined || !tracked.writeLogs.isOn) return;
     const versions = new Set<string>();
     for (const path of tracked.files.views.keys()) {
-      const version = this.#versionAtRest(tracked.files.get(path)!);
+      const file = tracked.files.get(path);
+      const version = file && this.#versionAtRest(file);
       if (version !== undefined) versions.add(version);
       yield;
     }

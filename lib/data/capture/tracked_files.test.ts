@@ -7,6 +7,7 @@ import { FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
 import { HEAP_ENTRIES_MAX } from "../paged/mod.ts";
 import { CLOCK_TICK_MS } from "../watch/mod.ts";
+import { REMOVED_PATHS_MAX } from "./change_queue.ts";
 import { FileImage } from "./file_image.ts";
 import { FolderReader } from "./folder_reader.ts";
 import { trackFolder } from "./open_capture.ts";
@@ -82,6 +83,41 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
     fs.renameSync(folder.at("1"), folder.at("renamed"));
     expect([await copy.pull(), hashed.mock.calls.length, tracked.blocks]).toEqual([0, 1, FILES]);
     expect(describeTree(copy.path)).toEqual(describeTree(folder.path));
+  }, MINUTE);
+
+  test("has a folder's rename followed in steps, also if its name is used again at once", async () => {
+    using folder = await largeFolder();
+    using tracked = track(folder);
+    const copy = copyOf(tracked, folder);
+    await copy.pull();
+    await new Promise(setImmediate);
+    const paged = PATHS.filter((path) => path.startsWith("1/") && !tracked.files.getIfInHeap(path));
+    fs.renameSync(folder.at("1"), folder.at("renamed"));
+    for (const path of paged.slice(0, 2)) folder.write(path, "x".repeat(path.length));
+    using pagedIn = spyOn(TrackedFile, "pageIn");
+    tracked.drain();
+    expect(pagedIn.mock.calls.length).toBeLessThan(10);
+    expect([tracked.files.has(paged[0]!), tracked.files.get(paged[0]!)]).toEqual([false, undefined]);
+    expect(await copy.pull()).toBe(paged[0]!.length + paged[1]!.length);
+    expect(describeTree(copy.path)).toEqual(describeTree(folder.path));
+    expect([tracked.files.size, tracked.blocks]).toEqual([FILES + FOLDERS + 3, FILES + 2]);
+  }, MINUTE);
+
+  test("loses a large folder in changes that each remove few paths", async () => {
+    using folder = await largeFolder();
+    for (const parent of ["0", "1", "2"]) folder.write(`${parent}/inner/most/file`);
+    const { reader } = folder.newCopy();
+    await Array.fromAsync(reader.read());
+    const table = reader.table.clone();
+    for (const parent of ["0", "1"]) fs.renameSync(folder.at(parent), `${folder.top}/${parent}`);
+    fs.symlinkSync(`${folder.top}/1`, folder.at("1"));
+    folder.exclude = ["2/"];
+    for (const change of (await Array.fromAsync(reader.read())).flat()) {
+      const { size } = table.entries;
+      table.apply(change);
+      expect(size - table.entries.size).toBeLessThanOrEqual(REMOVED_PATHS_MAX);
+    }
+    expect([...table.entries.keys()]).toEqual(["1"]);
   }, MINUTE);
 
   test("reaches a prompt and a stalled copy, whatever changes", async () => {

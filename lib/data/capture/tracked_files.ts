@@ -1,3 +1,4 @@
+import { parentOf } from "../changes/mod.ts";
 import { type Codec, PagedMap, type ReadonlyPagedMap } from "../paged/mod.ts";
 import type { FileContext } from "./file_access.ts";
 import { type PagedFile, TrackedFile } from "./tracked_file.ts";
@@ -19,16 +20,26 @@ export type FileView = Readonly<
   >
 >;
 
+interface VacatedFolder {
+  readonly remaining: Iterator<string, void>;
+  leave(file: TrackedFile): void;
+}
+
 /**
  * The tracked files of a folder, by path and by inode.
  *
  * In a large folder, ordinary files are paged out between two turns of the event loop. The object of such a file then
  * counts as replaced, and `get` makes a new one with the same state. So a task that changes a file after a `yield` has
  * to get it again, or count itself in `TrackedFile.users`.
+ *
+ * The paged files of a renamed folder may be too many for one step. They count as gone at once, and each one *leaves*
+ * when it is asked for, or at its turn in `dropNext`. Until then, only `views` and `linksOf` show it.
  */
 export class TrackedFiles {
   readonly #byPath: PagedMap<TrackedFile>;
   readonly #byInode: PagedMap<TrackedFile[]>;
+  /** The renamed folders that still have files, by their old names. */
+  readonly #vacated = new Map<string, VacatedFolder>();
   #isPagingDue = false;
 
   constructor(context: FileContext) {
@@ -39,7 +50,7 @@ export class TrackedFiles {
     };
     const links: Codec<TrackedFile[], string> = {
       encode: (links) => links.length === 1 ? links[0]!.path : undefined,
-      decode: (path) => [this.get(path)!],
+      decode: (path) => [this.#pageIn(path)!],
     };
     this.#byPath = new PagedMap(files, () => this.#pageOutSoon());
     this.#byInode = new PagedMap(links, () => this.#pageOutSoon());
@@ -55,13 +66,13 @@ export class TrackedFiles {
   }
 
   has(path: string): boolean {
-    return this.#byPath.has(path);
+    return this.#byPath.has(path) && this.#vacatedAbove(path) === undefined;
   }
 
   get(path: string): TrackedFile | undefined {
-    const file = this.#byPath.get(path);
-    if (file !== undefined) this.#byPath.set(path, file);
-    return file;
+    const file = this.#pageIn(path);
+    const vacated = file && this.#vacatedAbove(path);
+    return vacated === undefined ? file : void vacated.leave(file!);
   }
 
   /** Like `get`, but undefined for a file that is paged out. `TrackedFile.pageOut` names those that never are. */
@@ -103,9 +114,45 @@ export class TrackedFiles {
     this.#byPath.delete(file.path);
   }
 
+  /** Passes each file below a folder to `leave`, which must delete it. Those in the heap are passed at once. */
+  vacate(folder: string, leave: (file: TrackedFile) => void): void {
+    const prefix = `${folder}/`;
+    // A task may be holding such a file, and has to see that it is replaced.
+    const held = this.inHeap().filter(({ path }) => path.startsWith(prefix));
+    for (const file of held) (this.#vacatedAbove(file.path)?.leave ?? leave)(file);
+    if (this.#vacated.has(folder) || this.#byPath.keys(prefix).next().done) return;
+    this.#vacated.set(folder, { remaining: this.#byPath.keys(prefix), leave });
+  }
+
+  /** Takes one short step in emptying the folders of `vacate`. False if none is left. */
+  dropNext(): boolean {
+    for (const [folder, { remaining }] of this.#vacated) {
+      const { done, value: path } = remaining.next();
+      if (done) this.#vacated.delete(folder);
+      else this.get(path);
+      return true;
+    }
+    return false;
+  }
+
   clear(): void {
     this.#byPath.clear();
     this.#byInode.clear();
+    this.#vacated.clear();
+  }
+
+  #pageIn(path: string): TrackedFile | undefined {
+    const file = this.#byPath.get(path);
+    if (file !== undefined) this.#byPath.set(path, file);
+    return file;
+  }
+
+  /** The innermost folder counts, because it was renamed first. */
+  #vacatedAbove(path: string): VacatedFolder | undefined {
+    while (this.#vacated.size > 0 && (path = parentOf(path)) !== "") {
+      if (this.#vacated.has(path)) return this.#vacated.get(path);
+    }
+    return undefined;
   }
 
   /** The running step may be holding files, so they must stay until it has ended. */

@@ -139,7 +139,8 @@ export class TrackedFolder implements FolderContext, Disposable {
   /** Notifies the listeners of all changes made before this call. Throws if the folder cannot be watched. */
   *catchUp(): Steps {
     if (this.updateFilter()) this.startOver();
-    for (this.drain(); this.watch.listNext(); this.drain()) yield;
+    // A folder is listed only after the files that had its name before have left.
+    for (this.drain(); this.files.dropNext() || this.watch.listNext(); this.drain()) yield;
     this.writeLogs.discover();
     this.writeLogs.read();
     this.#isListingAll = false;
@@ -316,17 +317,18 @@ export class TrackedFolder implements FolderContext, Disposable {
     } catch (error) {
       this.log(`warn: ${JSON.stringify(path)} was renamed or replaced without its log: ${toCellError(error).message}`);
     }
-    const gone = before === undefined ? [] : [before];
+    const seenMs = this.#drainedAtMs - CLOCK_TICK_MS;
+    const leave = (file: TrackedFile): void => {
+      if (mask & IN.MOVED_FROM) this.#moved.add(file, seenMs);
+      this.forget(file);
+      this.announce(file.path);
+    };
+    if (before !== undefined) leave(before);
     if (mask & IN.ISDIR && mask & (IN.MOVED_FROM | IN.MOVED_TO)) {
       // Discard the cached hashes. The files of a renamed folder keep their timestamps, so they could be mistaken for
       // unchanged files.
       this.#former.length = 0;
-      for (const below of this.files.views.keys(`${path}/`)) gone.push(this.files.get(below)!);
-    }
-    for (const file of gone) {
-      if (mask & IN.MOVED_FROM) this.#moved.add(file, this.#drainedAtMs - CLOCK_TICK_MS);
-      this.forget(file);
-      this.announce(file.path);
+      this.files.vacate(path, leave);
     }
     if (mask & IN.ISDIR) this.silentChanges?.disks.forget(path);
     if (mask & IN.DELETE) this.deletedAtMs = performance.now();

@@ -141,7 +141,7 @@ describe.skipIf(process.platform !== "linux")("copying a tree", () => {
     using folder = new CapturedFolder();
     writeSampleTree(folder.at("tree"));
     const whole = await scanFolder(folder.path);
-    const { checksum } = whole.clone(hasUtf8Names);
+    const { checksum } = await whole.filter(hasUtf8Names);
     expect([checksum === whole.checksum, whole.matches(checksum)]).toEqual([false, true]);
   });
 

@@ -5,11 +5,12 @@ import {
   type FileEntry,
   identityOf,
   isInnerPath,
+  parentOf,
   PLAIN_BLOCK_BYTES,
   type TableEntry,
   touchesForeignFolder,
 } from "../changes/mod.ts";
-import { PagedMap } from "../paged/mod.ts";
+import { PagedMap, PagedSet } from "../paged/mod.ts";
 import { isKeyPath, isNeverCopied } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { findRenames, hasSameFile, type PathState, type Renaming } from "./find_renames.ts";
@@ -36,19 +37,24 @@ export class TreeCopier {
   ) {}
 
   /** Renames the copy's files that have moved from one of these paths to another. Each path must be copied afterwards. */
-  *copyRenames(changed: () => IteratorObject<string>): Steps {
+  *copyRenames(changed: Iterable<string>): Steps {
     // The database of a key never moves, so a batch need not look at each of them twice.
-    const paths = (): IteratorObject<string> => changed().filter((path) => !isKeyPath(path));
-    if (paths().take(2).toArray().length < 2) return;
+    const paths = new PagedSet();
+    for (const path of changed) yield void (isKeyPath(path) || paths.add(path));
+    if (paths.size < 2) return;
     const states: PathState[] = [];
-    for (const path of paths()) {
+    for (const path of paths) {
       const state = this.#file(path) && this.#stateOf(path);
       if (state !== undefined && !hasSameFile(state)) states.push(state);
       yield;
     }
-    if (states.length === 0) return;
-    for (const path of paths()) if (this.#file(path) === undefined) yield void states.push(this.#stateOf(path));
-    for (const rename of findRenames(states, `.renamed-${crypto.randomUUID()}-`)) yield void this.#rename(rename);
+    for (const path of states.length === 0 ? [] : paths) {
+      if (this.#file(path) === undefined) states.push(this.#stateOf(path));
+      yield;
+    }
+    paths.clear();
+    const renames = yield* findRenames(states, `.renamed-${crypto.randomUUID()}-`);
+    for (const rename of renames) yield void this.#rename(rename);
   }
 
   /** Records that the copy has the file with this identity, which therefore is not passed to `copy`. */
@@ -58,7 +64,7 @@ export class TreeCopier {
 
   /** Queues the changes that bring one path up to date. Throws like `PathCopier.copy`. */
   *copy(path: string): Steps {
-    this.#removeExcluded(path);
+    yield* this.#removeExcluded(path);
     let found = this.#status(path);
     if (found?.isFile() && found.nlink > 1 && this.#comparedLink(path, found) === undefined) {
       // The copy may have the contents under a name that has had no event, and so has not been compared.
@@ -205,16 +211,20 @@ export class TreeCopier {
   }
 
   /** Removes a path from the copy if it is excluded, or its contents if it is a tagged cache. */
-  #removeExcluded(path: string): void {
+  *#removeExcluded(path: string): Steps {
     const { filter } = this.tracked.watch;
     const entry = this.#entry(path);
     const isFolder = entry?.kind === "folder";
     if (entry === undefined) return;
     if (!filter.ignores(path, isFolder)) {
-      if (filter.isTagged(path)) { for (const child of this.queue.table.childrenOf(path)) this.#removeExcluded(child); }
+      for (const below of filter.isTagged(path) ? this.queue.table.entries.keys(`${path}/`) : []) {
+        if (parentOf(below) === path) yield* this.#removeExcluded(below);
+        yield;
+      }
       return;
     }
     if (!isNeverCopied(path, isFolder) && !touchesForeignFolder(this.queue.table, path)) {
+      if (isFolder) yield* this.queue.emptyIfLarge(path);
       this.queue.push({ kind: "remove", path });
     }
   }

@@ -150,15 +150,14 @@ export class VanishedLinks implements Disposable {
     this.#reasons = 0;
     this.#owesSearch = false;
     const { views } = this.tracked.files;
-    this.#remaining = this.#watches.unwatched().map((path) => views.get(path)!).filter(({ stamp }) =>
-      stamp !== undefined
-    );
+    this.#remaining = this.#watches.unwatched().map((path) => views.get(path)!);
   }
 
   #searchNext(): void {
     const { folder, hasProgramEnded } = this.tracked;
     const { done, value: file } = this.#remaining!.next();
     if (done) return this.#remaining = undefined;
+    if (file.stamp === undefined) return;
     // The watch comes first, so that no change falls between the two.
     if (this.#isLarge && !hasProgramEnded) this.#watches.watch(file.path, `${folder.path}/${file.path}`);
     this.compare(file);
@@ -172,10 +171,10 @@ export class VanishedLinks implements Disposable {
     const found = orElse(() => statusOf(`${tracked.folder.path}/${path}`), undefined);
     const isWritten = found?.size !== stamp.size || found.mtimeNs !== stamp.mtimeNs;
     if (found === undefined || (!isWritten && found.ctimeNs === stamp.ctimeNs)) return;
-    const file = tracked.files.get(path)!;
-    const before = file.stamp;
+    const file = tracked.files.get(path);
+    const before = file?.stamp;
     tracked.drain();
-    if (file.isReplaced) return;
+    if (file === undefined || file.isReplaced) return;
     if (file.stamp === before) {
       if (isWritten) file.onEvent(IN.MODIFY);
       else file.stamp = stampOf(found);

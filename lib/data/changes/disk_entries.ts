@@ -14,7 +14,8 @@ import {
   rmSync,
 } from "node:fs";
 import { periodicYield, succeeds, tolerating } from "../../base/mod.ts";
-import { decodeName, setFileTime, systemPath } from "../../host/sys/file_events/mod.ts";
+import { decodeName, folderEntries, setFileTime, systemPath } from "../../host/sys/file_events/mod.ts";
+import { ownedFile } from "../../host/sys/mod.ts";
 import type { Attributes } from "./change.ts";
 import { copyWithHoles } from "./sparse_files.ts";
 
@@ -28,6 +29,13 @@ export function namesIn(folder: string): string[] {
   const names = readdirSync(systemPath(folder));
   if (!names.some((name) => name.includes("\ufffd"))) return names;
   return readdirSync(systemPath(folder), "buffer").map((name) => decodeName(name));
+}
+
+/** Like `namesIn`, for a folder that may be too large to list in one step. */
+export function* eachNameIn(folder: string): Generator<string, void, void> {
+  if (process.platform !== "linux") return yield* namesIn(folder);
+  using opened = ownedFile(openSync(systemPath(folder), constants.O_RDONLY | constants.O_DIRECTORY));
+  for (const { name } of folderEntries(opened.fd)) yield name;
 }
 
 /** Opens a file for reading, safely even if the program has replaced it with a link or a pipe. */

@@ -32,7 +32,7 @@ export async function duplicateTree(
       await writer.apply({ kind: "link", path, target: linkTarget(from) });
       await writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
     } else if (found?.isFile()) {
-      writer.markUnsynced([{ kind: "file", path }]);
+      await writer.markUnsynced([{ kind: "file", path }]);
       const linked = copies.get(identityOf(found)) ?? (how === "link" ? from : undefined);
       if (linked !== undefined && await link(systemPath(linked), systemPath(to)).then(() => true, () => false)) {
         continue;

@@ -1,4 +1,4 @@
-import { KIB, MalformedError } from "../../base/mod.ts";
+import { KIB, MalformedError, periodicYield } from "../../base/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
 import { PagedMap, type ReadonlyPagedMap } from "../paged/mod.ts";
 import { bucketOf, BUCKETS, digestOf } from "./bucket_digests.ts";
@@ -46,6 +46,7 @@ export function hashBlock(bytes: Uint8Array, index: number): bigint {
 export class FileTable {
   readonly hardLinks: HardLinks = new HardLinks();
   #entries = new PagedMap(ENTRY_CODEC);
+  #foreignFolders = new Set<string>();
   readonly #digests = new BigUint64Array(BUCKETS);
   #checksum = 0n;
   /** The part of the checksum that comes from entries with names that are not UTF-8. */
@@ -55,6 +56,11 @@ export class FileTable {
   /** The entries by path. A folder comes before its contents. An entry need not show the table's later changes. */
   get entries(): ReadonlyPagedMap<TableEntry> {
     return this.#entries;
+  }
+
+  /** The paths of the entries with `isForeign`. */
+  get foreignFolders(): ReadonlySet<string> {
+    return this.#foreignFolders;
   }
 
   /** The folder's checksum. It covers paths, kinds and contents, but not attributes or hard links. */
@@ -75,11 +81,6 @@ export class FileTable {
   /** Whether the folder has this checksum. A checksum in a backup of format 1 leaves out the names that are not UTF-8. */
   matches(checksum: string | undefined): boolean {
     return checksum === this.checksum || checksum === (this.#checksum ^ this.#nonUtf8Checksum).toString(16);
-  }
-
-  /** Yields the paths directly in a folder. */
-  childrenOf(folder: string): IteratorObject<string> {
-    return this.#entries.keys(folder === "" ? "" : `${folder}/`).filter((path) => parentOf(path) === folder);
   }
 
   /** Returns the entry of a file that gets another name. Throws MalformedError. */
@@ -113,6 +114,8 @@ export class FileTable {
     this.#toggleInChecksum(entry);
     this.#blocks += blockCount(entry) - blockCount(before);
     this.#entries.set(entry.path, entry);
+    if (entry.kind === "folder" && entry.isForeign) this.#foreignFolders.add(entry.path);
+    else this.#foreignFolders.delete(entry.path);
   }
 
   /** Deletes the entry of a path, but none below it. */
@@ -121,18 +124,29 @@ export class FileTable {
     if (entry !== undefined) this.#delete(entry);
   }
 
-  /** Returns a table of the entries that `keeps` accepts. The two tables share each entry until one changes it. */
-  clone(keeps?: (entry: TableEntry) => boolean): FileTable {
+  /** Returns an equal table. The two share each entry until one changes it. */
+  clone(): FileTable {
     const table = new FileTable();
     table.#entries = this.#entries.clone();
     for (const entry of this.#entries.valuesInHeap()) shared.add(entry);
+    table.#foreignFolders = new Set(this.#foreignFolders);
     table.#checksum = this.#checksum;
     table.#nonUtf8Checksum = this.#nonUtf8Checksum;
     table.#blocks = this.#blocks;
     table.#digests.set(this.#digests);
     for (const [path, from] of this.hardLinks.pairs()) table.hardLinks.add(path, from);
-    if (keeps === undefined) return table;
-    for (const entry of this.#entries.values()) if (!keeps(entry)) table.#delete(entry);
+    return table;
+  }
+
+  /** Resolves to a clone with those of the present entries that `keeps` accepts. */
+  async filter(keeps: (entry: TableEntry) => boolean): Promise<FileTable> {
+    const table = this.clone();
+    const step = periodicYield();
+    for (const entry of table.#entries.values()) {
+      if (!keeps(entry)) table.#delete(entry);
+      const turn = step();
+      if (turn !== undefined) await turn;
+    }
     return table;
   }
 
@@ -213,6 +227,7 @@ export class FileTable {
     this.#toggleInChecksum(entry);
     this.#blocks -= blockCount(entry);
     this.#entries.delete(entry.path);
+    this.#foreignFolders.delete(entry.path);
     this.hardLinks.delete(entry.path);
   }
 

@@ -9,7 +9,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { open } from "node:fs/promises";
-import { errorCode, MalformedError, MIB, SECOND } from "../../base/mod.ts";
+import { errorCode, MalformedError, MIB, periodicYield, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
@@ -84,10 +84,12 @@ export class FolderWriter implements Disposable {
   }
 
   /** Makes the next `sync` cover files, folders and links that this writer has not written. */
-  markUnsynced(entries: Iterable<Pick<Change, "kind" | "path">>): void {
+  async markUnsynced(entries: Iterable<Pick<Change, "kind" | "path">>): Promise<void> {
+    const step = periodicYield();
     for (const { kind, path } of entries) {
       this.#unsynced.add(folderOf(path));
       if (kind === "file") this.#unsynced.add(path);
+      await step();
     }
   }
 

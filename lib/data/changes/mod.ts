@@ -25,6 +25,7 @@ export {
 } from "./change.ts";
 export {
   attributesOf,
+  eachNameIn,
   identityOf,
   linkTarget,
   moveEntry,

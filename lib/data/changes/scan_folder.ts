@@ -4,7 +4,7 @@ import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../package/mod.ts";
 import { type Attributes, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
-import { attributesOf, identityOf, linkTarget, namesIn, openToRead, statusOf } from "./disk_entries.ts";
+import { attributesOf, eachNameIn, identityOf, linkTarget, openToRead, statusOf } from "./disk_entries.ts";
 import { blockBytesOf, FileTable, hashBlock, PLAIN_BLOCK_BYTES } from "./file_table.ts";
 import { isForeign } from "./foreign_folders.ts";
 import type { FileEntry, TableEntry } from "./table_entry.ts";
@@ -21,7 +21,7 @@ export function isCellFile(absolutePath: string | Buffer, isLink: boolean): bool
  * looked up in their folder's listing.
  */
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
-  const table = known?.clone((entry) => isComplete(entry, known)) ?? new FileTable();
+  const table = await known?.filter((entry) => isComplete(entry, known)) ?? new FileTable();
   const device = statSync(folder, { bigint: true }).dev;
   let unlisted = table.entries.size;
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
@@ -29,8 +29,8 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
   const folders = new Map<string, Attributes>();
   /** The first name of each file that has several, by the file's identity. */
   const firstNames = new Map<string, string>();
-  for (const paths = namesIn(folder); paths.length > 0;) {
-    const path = paths.pop()!;
+  const parents = [""];
+  for (const path of pathsIn(folder, parents)) {
     const turn = step();
     if (turn !== undefined) await turn;
     const kind = table.entries.get(path)?.kind;
@@ -52,7 +52,7 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     else if (found.isDirectory()) {
       table.set({ kind: "folder", path, isForeign: isForeign(found, device) });
       folders.set(path, attributes);
-      for (const name of namesIn(absolute)) paths.push(`${path}/${name}`);
+      parents.push(path);
     }
     if (!found.isFile()) continue;
     const size = Number(found.size);
@@ -73,8 +73,18 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     }
     table.apply({ kind: "attributes", path, attributes });
   }
-  for (const [path, attributes] of folders) table.apply({ kind: "attributes", path, attributes });
+  for (const [path, attributes] of folders) {
+    table.apply({ kind: "attributes", path, attributes });
+    await step();
+  }
   return unlisted === 0 ? table : await scanFolder(folder);
+}
+
+/** Yields the paths in the subfolders `parents`, to which the caller may add. */
+function* pathsIn(folder: string, parents: string[]): Generator<string, void, void> {
+  for (let parent; (parent = parents.pop()) !== undefined;) {
+    for (const name of eachNameIn(joinPath(folder, parent))) yield joinPath(parent, name);
+  }
 }
 
 /** Whether a known entry can stay in a scan's result. Merging its log changes a database's time. */

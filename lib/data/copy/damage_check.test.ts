@@ -35,7 +35,7 @@ test("a long urgent check skips only the plain files whose status shows no chang
     if (isCreated) table.apply({ kind: "remove", path: "a" });
     older.beforeChange(entry);
     table.set(entry);
-    older.endBatch();
+    await older.endBatch();
     expect(await finds(older, "urgent")).toBe(!isCreated);
   }
 

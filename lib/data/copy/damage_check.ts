@@ -39,8 +39,13 @@ export class DamageCheck {
   }
 
   /** Call it when the files have the whole batch. */
-  endBatch(): void {
-    for (const path of this.#creating) this.#createdAtMs.set(path, Date.now());
+  async endBatch(): Promise<void> {
+    const nowMs = Date.now();
+    const step = periodicYield();
+    for (const path of this.#creating) {
+      this.#createdAtMs.set(path, nowMs);
+      await step();
+    }
     this.#creating.clear();
   }
 

@@ -83,8 +83,8 @@ export class FolderCopy implements CopyDisk {
     return succeeds(assertAnswers) ? idIn(folder) === this.#stored.id : isStalled();
   }
 
-  replicatedChecksum(table: FileTable): string {
-    return replicatedPart(this.options.folder, table, this.storedExclude).checksum;
+  async replicatedChecksum(table: FileTable): Promise<string> {
+    return (await replicatedPart(this.options.folder, table, this.storedExclude)).checksum;
   }
 
   position(): Promise<Position | undefined> {
@@ -135,7 +135,7 @@ export class FolderCopy implements CopyDisk {
       const isBehind = !isKept && before?.role === "follower" && !isSameHistory &&
         await this.#isBehindTakeover(state.history);
       const differs = !isKept && !isBehind && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
-        setAsideUnless !== (isSameHistory ? this.replicatedChecksum(table) : table.checksum);
+        setAsideUnless !== (isSameHistory ? await this.replicatedChecksum(table) : table.checksum);
       const isLost = differs && isSameHistory && lostWrites === "proven";
       if (isLost) await this.#keepLostWrites(table);
       const kind = isSameHistory && lostWrites === "none" ? "tail" : "diverged";
@@ -181,7 +181,8 @@ export class FolderCopy implements CopyDisk {
         if (frame.position === undefined) await new Promise(setImmediate);
       }
       if (position === undefined) return;
-      for (const one of [loaded.writer, loaded.check]) one.endBatch();
+      loaded.writer.endBatch();
+      await loaded.check.endBatch();
       if (!loaded.table.matches(position.checksum)) {
         throw new CellError("DATA_LOSS", "its copy differs from the owner's");
       }
@@ -215,7 +216,7 @@ export class FolderCopy implements CopyDisk {
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
       if (known === undefined) return { checksum: "", capture: openCapture(folder, { ...this.options, onChange }) };
       using begun = prepared ?? new PreparedCapture(folder, known, this.options);
-      return { checksum: this.replicatedChecksum(known), capture: await begun.open(onChange) };
+      return { checksum: await this.replicatedChecksum(known), capture: await begun.open(onChange) };
     });
   }
 
@@ -279,7 +280,7 @@ export class FolderCopy implements CopyDisk {
     const { role, history, epoch } = this.#stored!;
     const position = role === "follower"
       ? this.#loaded?.position
-      : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: this.replicatedChecksum(table) };
+      : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: await this.replicatedChecksum(table) };
     if (position === undefined || role === "detached" || table.entries.size === 0) return false;
     if (!(isForked({ ...position, history }, await this.options.takeovers()) ?? isAssumed)) return false;
     await this.#keepWhole(table, "a takeover has left out");
@@ -361,7 +362,7 @@ export class FolderCopy implements CopyDisk {
       for (const one of [journal, opened.applier]) one.restart(this.#stored.journalSalt!);
     }
     // A copy without a position was filled without the journal, so its next checkpoint has to sync all files.
-    if (isDamaged || position === undefined) writer.markUnsynced(table.entries.values());
+    if (isDamaged || position === undefined) await writer.markUnsynced(table.entries.values());
     files.move();
     return this.#setLoaded(opened, table, isDamaged ? undefined : position);
   }

@@ -1,6 +1,7 @@
-import { MS, SECOND } from "../../base/mod.ts";
+import { MS, periodicYield, SECOND } from "../../base/mod.ts";
 import { foldLogs } from "../capture/mod.ts";
 import { type FileTable, FolderWriter, scanFolder, type TableEntry, touchesForeignFolder } from "../changes/mod.ts";
+import { PagedSet } from "../paged/mod.ts";
 import type { FolderCopyOptions } from "./copy_options.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { setAsideExcluded } from "./set_aside.ts";
@@ -40,8 +41,9 @@ export class FormerOwner {
   async scan(stored: StoredCopy | undefined): Promise<Scanned> {
     const { folder, prepareFolder } = this.options;
     // The table is a follower's, so its hashes of excluded files do not describe this node's files.
-    const known = stored && this.hasHandedOver ? this.#alwaysReplicatedPart(this.#released!.table, stored) : undefined;
+    const released = this.hasHandedOver ? this.#released!.table : undefined;
     this.#released = undefined;
+    const known = stored && released && await this.#alwaysReplicatedPart(released, stored);
     prepareFolder();
     if (known === undefined) await foldLogs(folder);
     return { table: await scanFolder(folder, known), known };
@@ -54,20 +56,25 @@ export class FormerOwner {
   async makeDurable({ table, known }: Scanned, stored: StoredCopy | undefined): Promise<void> {
     const { folder, metaFolder, exclude } = this.options;
     const isReleased = stored?.role === "released" && !stored.isForced;
-    const synced = isReleased ? known ?? this.#alwaysReplicatedPart(table, stored) : undefined;
-    const others = (): IteratorObject<TableEntry> =>
-      table.entries.keys().filter((path) => !synced?.entries.has(path)).map((path) => table.entries.get(path)!);
+    const synced = isReleased ? known ?? await this.#alwaysReplicatedPart(table, stored) : undefined;
+    const unsynced = new PagedSet();
+    const step = periodicYield();
+    for (const path of table.entries.keys()) {
+      if (!synced?.entries.has(path)) unsynced.add(path);
+      await step();
+    }
+    const others = (): IteratorObject<TableEntry> => unsynced.values().map((path) => table.entries.get(path)!);
     const removable = others().filter(({ kind, path }) => kind !== "folder" && !touchesForeignFolder(table, path));
     await setAsideExcluded(folder, removable, [...stored?.exclude ?? [], ...exclude()], metaFolder);
     using writer = new FolderWriter(folder);
-    writer.markUnsynced(others());
+    await writer.markUnsynced(others());
     await writer.sync();
   }
 
   /** Returns the part of a table that was replicated when this node became the owner, and still is. */
-  #alwaysReplicatedPart(table: FileTable, { exclude: earlier = [] }: StoredCopy): FileTable {
+  async #alwaysReplicatedPart(table: FileTable, { exclude: earlier = [] }: StoredCopy): Promise<FileTable> {
     const { folder, exclude } = this.options;
-    const part = replicatedPart(folder, table, earlier);
-    return Bun.deepEquals(earlier, exclude()) ? part : replicatedPart(folder, part, exclude());
+    const part = await replicatedPart(folder, table, earlier);
+    return Bun.deepEquals(earlier, exclude()) ? part : await replicatedPart(folder, part, exclude());
   }
 }

@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { CellError, formatSize } from "../../base/mod.ts";
+import { CellError, formatSize, periodicYield } from "../../base/mod.ts";
 import { folderOf, joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { namesIfReadable, syncPath } from "../../host/sys/mod.ts";
 import {
@@ -73,21 +73,28 @@ export async function setAsideExcluded(
   if (exclude.length === 0) return;
   const filter = new PathFilter(exclude);
   const paths = new Set<string>();
-  const excluded = Iterator.from(files).filter(({ path }) => filter.ignores(path, false) && !isNeverCopied(path, false))
-    .toArray();
-  if (excluded.length === 0) return;
-  makeMetaFolder(metaFolder);
-  assertRoomFor(excluded, folder, metaFolder);
-  for (const { path } of excluded) {
-    for (let one = path; one !== ""; one = parentOf(one)) paths.add(one);
+  const add = (path: string): void => {
+    if (path === "" || paths.has(path)) return;
+    add(parentOf(path));
+    paths.add(path);
+  };
+  let bytes = 0;
+  const step = periodicYield();
+  for (const entry of files) {
+    await step();
+    if (!filter.ignores(entry.path, false) || isNeverCopied(entry.path, false)) continue;
+    add(entry.path);
+    if (entry.kind === "file") bytes += entry.size;
   }
-  await duplicateTree(folder, [...paths].sort(), joinPath(metaFolder, EXCLUDED_FOLDER), "link");
+  if (paths.size === 0) return;
+  makeMetaFolder(metaFolder);
+  assertRoomFor(bytes, folder, metaFolder);
+  await duplicateTree(folder, paths, joinPath(metaFolder, EXCLUDED_FOLDER), "link");
 }
 
 /** Files on another disk cannot be linked. Their copies may take half of the free space, since the agent needs some too. */
-function assertRoomFor(excluded: readonly TableEntry[], folder: string, metaFolder: string): void {
+function assertRoomFor(bytes: number, folder: string, metaFolder: string): void {
   if (statSync(folder).dev === statSync(metaFolder).dev) return;
-  const bytes = excluded.reduce((sum, entry) => sum + (entry.kind === "file" ? entry.size : 0), 0);
   const { bavail, bsize } = statfsSync(metaFolder);
   if (bytes <= bavail * bsize / 2) return;
   const files = `${folder} has ${formatSize(bytes)} of excluded files`;

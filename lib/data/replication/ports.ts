@@ -94,8 +94,8 @@ export interface CopyDisk {
    * missing.
    */
   isIntact(): boolean;
-  /** Returns a table's checksum without excluded files and caches. */
-  replicatedChecksum(table: FileTable): string;
+  /** Resolves to the checksum that a table has at this call, without excluded files and caches. */
+  replicatedChecksum(table: FileTable): Promise<string>;
   /** Stores the copy's state, without changing any other file. */
   save(state: CopyState): Promise<void>;
   /**

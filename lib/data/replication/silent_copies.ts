@@ -24,14 +24,18 @@ export class SilentCopies {
 
   /** Stores the checksums of the in-sync followers, as far as they are known. Throws the disk's errors. */
   async saveChecksums(): Promise<void> {
-    const { owner: { links, ports }, reservation } = this;
-    if (reservation.current === undefined) return;
-    const saved = reservation.copiedChecksums;
-    const added = this.#followers.flatMap(({ id, node }): [string, string][] => {
-      const link = links.get(node);
-      return !saved?.[id] && link?.id === id && link.copied ? [[id, ports.disk.replicatedChecksum(link.copied)]] : [];
-    });
-    if (added.length > 0) await reservation.saveCopied({ ...saved, ...Object.fromEntries(added) });
+    const { owner: { ports: { disk } }, reservation } = this;
+    const wasClosed = this.#isClosed;
+    const replicated = new Map<string, string>();
+    for (const [, table] of this.#unsavedTables) replicated.set(table.checksum, await disk.replicatedChecksum(table));
+    // The release of the data has taken over, and stores the copy's state itself.
+    if (this.#isClosed !== wasClosed) return;
+    // A batch may have begun meanwhile, and then the checksum no longer describes that follower.
+    const added = this.#unsavedTables.filter(([, { checksum }]) => replicated.has(checksum))
+      .map(([id, { checksum }]) => [id, replicated.get(checksum)!]);
+    if (added.length > 0) {
+      await reservation.saveCopied({ ...reservation.copiedChecksums, ...Object.fromEntries(added) });
+    }
   }
 
   /** Compares the folder with the copies, if all are silent. Call it periodically. Never throws. */
@@ -56,6 +60,16 @@ export class SilentCopies {
   close(): void {
     this.#isClosed = true;
     this.#dropReader();
+  }
+
+  /** The known tables of the followers whose checksums the reservation lacks. */
+  get #unsavedTables(): [id: string, table: FileTable][] {
+    const { owner: { links }, reservation } = this;
+    if (reservation.current === undefined) return [];
+    return this.#followers.flatMap(({ id, node }): [string, FileTable][] => {
+      const link = links.get(node);
+      return !reservation.copiedChecksums?.[id] && link?.id === id && link.copied ? [[id, link.copied]] : [];
+    });
   }
 
   get #followers(): CopyName[] {

@@ -77,8 +77,8 @@ export class SimulatedDisk implements CopyDisk {
     return this.state !== undefined;
   }
 
-  replicatedChecksum(table: FileTable): string {
-    return table.checksum;
+  replicatedChecksum(table: FileTable): Promise<string> {
+    return Promise.resolve(table.checksum);
   }
 
   /** See `FolderCopy.detach`. */
