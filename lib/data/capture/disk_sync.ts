@@ -98,8 +98,9 @@ export class DiskSync implements PathListener {
 
   *#addAllButInitial(): Steps {
     this.#isListing = true;
-    for (const { path, initial } of this.tracked.files.snapshot().values()) {
-      if (initial === undefined) this.#running.add(path);
+    const { files, initial } = this.tracked;
+    for (const path of initial?.doubtful() ?? files.snapshot().keys()) {
+      if (files.has(path)) this.#running.add(path);
       yield;
     }
     this.#isListing = false;

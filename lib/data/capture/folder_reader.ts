@@ -7,7 +7,6 @@ import type { ChangeReader, ReaderOptions, UnprotectedFile } from "./capture_int
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
 import type { PathListener } from "./folder_context.ts";
-import { hasEntry } from "./initial_entry.ts";
 import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
 import type { ProgramPause } from "./program_pause.ts";
@@ -21,8 +20,6 @@ import { TreeCopier } from "./tree_copier.ts";
  */
 const FULL_ROUNDS = 3;
 const ROUNDS_MAX = 1000;
-/** The number of paths that are compared in memory in one step. */
-const STEP_PATHS = 256;
 /** An intercepted program is held after a round that was this short, or after this many rounds. */
 const HOLD_AFTER = { roundMs: 50 * MS, rounds: 8 };
 /** A batch fails if the folder still changes after both of these have passed in a hold. */
@@ -218,7 +215,7 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   #isDatabase(path: string): boolean {
-    return this.tracked.files.getIfInHeap(path)?.isDatabase === true;
+    return this.tracked.files.getDatabase(path) !== undefined;
   }
 
   #isOverwritten(path: string): boolean {
@@ -393,26 +390,25 @@ export class FolderReader implements ChangeReader, PathListener {
 
   *#suspectAll(): Steps {
     this.#overflows = this.tracked.overflows;
-    const { table, tracked: { files } } = this;
-    let count = 0;
-    for (const { path, initial } of files.views.values()) {
-      if (this.#isLeftOut(path)) continue;
-      if (initial === undefined || !hasEntry(table, initial.entry)) this.#suspect(path);
-      else if (initial.entry.kind === "file") this.#tree.noteEqual(path, initial.identity);
-      if (++count % STEP_PATHS === 0) yield;
+    const { table, options: { only }, tracked: { files, initial } } = this;
+    if (only !== undefined) return this.#suspect(only);
+    if (initial !== undefined) {
+      this.#tree.identities = initial.identities();
+      return yield* initial.findDifferences(table, (path) => {
+        this.#tree.identities.delete(path);
+        this.#suspect(path);
+      });
     }
-    for (const path of table.entries.keys()) {
-      if (!files.has(path)) this.#changed.add(path);
-      if (++count % STEP_PATHS === 0) yield;
-    }
+    for (const path of files.views.keys()) yield this.#suspect(path);
+    for (const path of table.entries.keys()) yield files.has(path) ? undefined : this.#suspect(path);
   }
 
-  #suspect(path: string): void {
+  #suspect(path: string): undefined {
     const identity = this.tracked.quietFiles.skip(path, this.table);
     if (identity === undefined) return void this.#changed.add(path);
     // The listing of the folder may have announced the file.
     this.#changed.delete(path);
-    this.#tree.noteEqual(path, identity);
+    this.#tree.identities.set(path, identity);
   }
 
   /** Notes if the last full round has read one database while another one has changed. */

@@ -29,6 +29,7 @@
  * `silent_changes.ts` finds those that have no event, in a folder without `[cell.data]`.
  * `outside_mappings.ts` finds the files that other processes may have mapped, for the batch after the program's end.
  * `tracked_files.ts` keeps the state of a large folder's ordinary files on disk.
+ * `initial_state.ts` tells a new owner which files it need not look at.
  * `quiet_files.ts` tells a restarted agent which files it need not read.
  *
  * Reads are synchronous, because all readers share the images, descriptors and scratch buffers, and none may change them

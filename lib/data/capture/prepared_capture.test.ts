@@ -1,11 +1,13 @@
 import { Database } from "bun:sqlite";
 import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
+import { MINUTE } from "../../base/mod.ts";
 import { KEYS_FOLDER } from "../../host/home/mod.ts";
 import { FileTable, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
+import { PageList } from "../paged/page_list.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
-import { PreparedCapture } from "./prepared_capture.ts";
+import { PENDING_PATHS_MAX, PreparedCapture } from "./prepared_capture.ts";
 import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
 
 const PATHS = ["old/a", "old/b", "old/c", "kept/d"];
@@ -30,7 +32,7 @@ describe.if(process.platform === "linux").each(["before", "after"])("just %s a t
     await next.pull();
 
     using opened = spyOn(ConfinedFolder.prototype, "at");
-    using capture = await prepared.open(() => {});
+    using capture = (await prepared.open(() => {})).capture;
     if (time === "after") CHANGES[name]!(next.path);
     const copy = new TestCopy(other.path, capture.reader(other.reader.table.clone()));
     await copy.pull();
@@ -39,6 +41,57 @@ describe.if(process.platform === "linux").each(["before", "after"])("just %s a t
     expect(copy.reader.table.checksum).toBe((await scanFolder(next.path)).checksum);
     expect(opened.mock.calls.map(([path]) => path).filter((path) => path.startsWith("kept"))).toEqual([]);
   });
+});
+
+describe.if(process.platform === "linux")("after a takeover", () => {
+  test.each(Object.keys(CHANGES))("a copy that has missed %s gets it", async (name) => {
+    using former = new CapturedFolder();
+    for (const path of PATHS) former.write(path);
+    const [next, behind] = [former.newCopy(), former.newCopy()];
+    for (const copy of [next, behind]) await copy.pull();
+    CHANGES[name]!(former.path);
+    await next.pull();
+    using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => [] });
+    using capture = (await prepared.open(() => {})).capture;
+    await new TestCopy(behind.path, capture.reader(behind.reader.table.clone())).pull();
+    expect(describeTree(behind.path)).toEqual(describeTree(next.path));
+  });
+
+  test("an equal copy loses the files that are excluded by now, which the checksum leaves out", async () => {
+    using former = new CapturedFolder();
+    former.write("kept/d");
+    const [next, other] = [former.newCopy(), former.newCopy()];
+    await next.pull();
+    const before = next.reader.table.checksum;
+    using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => ["old/"] });
+    await prepared.list();
+    for (const path of PATHS) former.write(path);
+    for (const copy of [next, other]) await copy.pull();
+    const opened = await prepared.open(() => {});
+    using capture = opened.capture;
+    const copy = new TestCopy(other.path, capture.reader(other.reader.table.clone()));
+    await copy.pull();
+    expect([copy.paths, opened.checksum]).toEqual([["kept", "kept/d"], before]);
+  });
+
+  test("no unchanged path is looked up, if the follower has kept up with its batches", async () => {
+    using former = new CapturedFolder();
+    former.write("many/first");
+    const next = former.newCopy();
+    await next.pull();
+    using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => [] });
+    await prepared.list();
+    for (let at = 0; at < PENDING_PATHS_MAX; at++) former.write(`many/${at}`, "");
+    await next.pull();
+    await prepared.list();
+
+    using lookups = spyOn(PageList.prototype, "get");
+    using scans = spyOn(PageList.prototype, "pageAt");
+    using capture = (await prepared.open(() => {})).capture;
+    expect(await Array.fromAsync(capture.reader(next.reader.table.clone()).read())).toEqual([]);
+    await capture.syncToDisk();
+    expect(lookups.mock.calls.length + scans.mock.calls.length).toBeLessThan(PENDING_PATHS_MAX / 4);
+  }, MINUTE);
 });
 
 test.if(process.platform === "linux")("a takeover opens only those databases of keys that have a log", async () => {
@@ -56,7 +109,7 @@ test.if(process.platform === "linux")("a takeover opens only those databases of 
   await prepared.list();
 
   using opened = spyOn(ConfinedFolder.prototype, "at");
-  using capture = await prepared.open(() => {});
+  using capture = (await prepared.open(() => {})).capture;
   const copy = new TestCopy(other.path, capture.reader(other.reader.table.clone()));
   await copy.pull();
   using later = new Database(`${next.path}/${KEYS_FOLDER}/later`);

@@ -1,15 +1,7 @@
 import { fstatSync } from "node:fs";
 import { MS, SECOND } from "../../base/mod.ts";
 import { awaitRunningWrite, IN } from "../../host/sys/file_events/mod.ts";
-import {
-  blockBytesOf,
-  ENTRY_CODEC,
-  hashesOf,
-  type PagedEntry,
-  pagedHashes,
-  PLAIN_BLOCK_BYTES,
-  type TableEntry,
-} from "../changes/mod.ts";
+import { blockBytesOf, hashesOf, pagedHashes, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
 import { DatabaseImage } from "./database_image.ts";
@@ -46,13 +38,6 @@ export interface StampedContents extends Contents {
   readonly stamp: FileStamp | undefined;
 }
 
-/** The durable state of a plain file, a key's database or a folder when the capture began. */
-export interface InitialEntry {
-  readonly entry: TableEntry;
-  /** See `identityOf`. */
-  readonly identity: string;
-}
-
 /** The whole state of an ordinary `TrackedFile`, in JSON. */
 export type PagedFile = [
   counts: [events: number, writes: number, blocks: number],
@@ -63,7 +48,6 @@ export type PagedFile = [
   stampedAtMs: number | null,
   hashed: [writes: number, closes: number, atMs: number],
   image: [size: number, blockBytes: number, hashes: string[]] | null,
-  initial: [entry: PagedEntry, identity: string] | null,
 ];
 
 /**
@@ -79,8 +63,6 @@ export class TrackedFile extends FileAccess {
   mayHaveCopies = false;
   /** The number of inotify events for this file, not counting those for its SQLite WAL or journal. */
   events = 0;
-  /** Set until the first change of a path that was known at the start. Such a path needs no reading and no sync. */
-  initial: InitialEntry | undefined;
   /** Whether a reader has relied on `QuietFiles`, and the background check has yet to read the file. */
   isSkipped = false;
   inode: number | undefined;
@@ -110,7 +92,7 @@ export class TrackedFile extends FileAccess {
 
   /** Reverses `pageOut`. */
   static pageIn(context: FileContext, path: string, stored: PagedFile): TrackedFile {
-    const [counts, flags, inode, writer, stamp, stampedAtMs, [writes, closes, atMs], image, initial] = stored;
+    const [counts, flags, inode, writer, stamp, stampedAtMs, [writes, closes, atMs], image] = stored;
     const file = new TrackedFile(context, path);
     [file.events, file.writes, file.blocks] = counts;
     [file.mayHaveCopies, file.isSkipped] = flags;
@@ -122,7 +104,6 @@ export class TrackedFile extends FileAccess {
     if (image) {
       file.#image = Object.assign(new FileImage(file, image[1]), { size: image[0], hashes: hashesOf(image[2]) });
     }
-    if (initial) file.initial = { entry: ENTRY_CODEC.decode(initial[0], path), identity: initial[1] };
     return file;
   }
 
@@ -132,11 +113,10 @@ export class TrackedFile extends FileAccess {
    */
   pageOut(): PagedFile | undefined {
     if (!this.#isOrdinary()) return undefined;
-    const { stamp, initial } = this;
+    const { stamp } = this;
     const image = this.#image;
     const hashes = image === undefined ? [] : pagedHashes(image);
-    const entry = initial === undefined ? null : ENTRY_CODEC.encode(initial.entry);
-    if (hashes === undefined || entry === undefined) return undefined;
+    if (hashes === undefined) return undefined;
     const stored: PagedFile = [
       [this.events, this.writes, this.blocks],
       [this.mayHaveCopies, this.isSkipped],
@@ -146,7 +126,6 @@ export class TrackedFile extends FileAccess {
       this.stampedAtMs === Infinity ? null : this.stampedAtMs,
       [this.#hashed.writes, this.#hashed.closes, this.#hashed.atMs],
       image ? [image.size, image.blockBytes, hashes] : null,
-      entry && [entry, initial!.identity],
     ];
     this.isReplaced = true;
     // The blocks stay charged for the stored state, so a later `charge` of this object must not take them back.

@@ -9,7 +9,6 @@ export type FileView = Readonly<
     TrackedFile,
     | "path"
     | "blocks"
-    | "initial"
     | "inode"
     | "isDatabase"
     | "isReplaced"

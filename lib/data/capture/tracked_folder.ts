@@ -15,6 +15,7 @@ import type { CaptureOptions, UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, NAME_EVENTS } from "./file_access.ts";
 import type { FolderContext, PathListener } from "./folder_context.ts";
+import type { InitialState } from "./initial_state.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
 import { ProgramPause } from "./program_pause.ts";
@@ -50,6 +51,8 @@ export class TrackedFolder implements FolderContext, Disposable {
   readonly maySwitchToWal: () => boolean;
   readonly quietFiles: QuietFiles;
   readonly watch: FolderWatch;
+  /** Set by a `PreparedCapture`, until events are missed. */
+  initial: InitialState | undefined;
   /** See `Capture.incompleteBatches`. */
   incompleteBatches = 0;
   /** See `Capture.skewedDatabases`. */
@@ -163,6 +166,7 @@ export class TrackedFolder implements FolderContext, Disposable {
   /** Discards all state that depends on file events, after events were missed. */
   startOver(): void {
     this.overflows++;
+    this.initial = undefined;
     this.#isListingAll = true;
     this.#former = [this.files.snapshot(), ...this.#former].slice(0, FORMER_MAX);
     this.forgetAll();
@@ -173,6 +177,7 @@ export class TrackedFolder implements FolderContext, Disposable {
     let file = this.files.get(path);
     if (file !== undefined) return file;
     this.files.add(file = new TrackedFile(this, path));
+    this.initial?.onChange(path);
     if (!isInnerPath(path)) this.report(file, "its path is too long");
     return file;
   }
@@ -201,6 +206,7 @@ export class TrackedFolder implements FolderContext, Disposable {
     file.gapControl?.release();
     file.charge(0);
     this.files.delete(file);
+    this.initial?.onChange(file.path);
     this.unsettled.delete(file);
     this.vanishedLinks.onGone(file);
   }
@@ -214,7 +220,7 @@ export class TrackedFolder implements FolderContext, Disposable {
   }
 
   announce(path: string): void {
-    this.#forgetInitial(path);
+    this.initial?.onChange(path);
     for (const listener of this.listeners) listener.onChange(path);
   }
 
@@ -238,17 +244,12 @@ export class TrackedFolder implements FolderContext, Disposable {
     this.folder[Symbol.dispose]();
   }
 
-  #forgetInitial(path: string): void {
-    const file = this.files.get(path);
-    if (file !== undefined) file.initial = undefined;
-  }
-
   #onEvent(path: string, mask: number, cookie: number): void {
     if (this.divertedTo !== undefined) return this.divertedTo(path, mask);
     this.events++;
     if (mask & IN.OVERFLOW) return this.startOver();
     if (mask & NAME_EVENTS) {
-      this.#forgetInitial(parentOf(path));
+      this.initial?.onChange(parentOf(path));
       for (const listener of this.listeners) listener.onNameChange?.(path);
     }
     if (mask & IN.ISDIR) {

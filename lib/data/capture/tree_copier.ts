@@ -20,8 +20,11 @@ import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** Adds renames, hard links and attributes to the contents that a `PathCopier` copies, and removes excluded paths. */
 export class TreeCopier {
-  /** For each file of the copy that has been compared, the identity of the file from which it has its contents. */
-  readonly #identities = new PagedMap<string>();
+  /**
+   * For each file of the copy that has been compared, the identity of the file from which it has its contents. The
+   * reader adds the files that it knows to be equal, and therefore does not pass to `copy`.
+   */
+  identities: PagedMap<string> = new PagedMap();
   /**
    * The hard links of databases that have been written. SQLite keeps a log for each name, so the names differ in their
    * commits, and stay separate files in the copy until the program has ended.
@@ -55,11 +58,6 @@ export class TreeCopier {
     paths.clear();
     const renames = yield* findRenames(states, `.renamed-${crypto.randomUUID()}-`);
     for (const rename of renames) yield void this.#rename(rename);
-  }
-
-  /** Records that the copy has the file with this identity, which therefore is not passed to `copy`. */
-  noteEqual(path: string, identity: string): void {
-    this.#identities.set(path, identity);
   }
 
   /** Queues the changes that bring one path up to date. Throws like `PathCopier.copy`. */
@@ -108,7 +106,7 @@ export class TreeCopier {
       if (removed.length > 0) {
         throw new CellError("UNAVAILABLE", `copying ${JSON.stringify(path)}: the program replaced it meanwhile`);
       }
-      const hasContents = queue.count > count || this.#identities.get(path) === identity;
+      const hasContents = queue.count > count || this.identities.get(path) === identity;
       if (path === first && hasContents) path = this.#followRename(path, identity);
       found = this.#status(path);
       return path;
@@ -116,7 +114,7 @@ export class TreeCopier {
     queue.beforeFileChange = undefined;
     const entry = this.#entry(path);
     if (entry?.kind !== "file") {
-      this.#identities.delete(path);
+      this.identities.delete(path);
       this.#separateDatabases.delete(path);
     } else if (found?.isFile()) this.#finishFile(entry, found, queue.count > count);
     for (const name of removed) this.#rename({ kind: "hardlink", path: name, from: path });
@@ -132,16 +130,16 @@ export class TreeCopier {
     const identity = identityOf(found);
     // The copy may keep an earlier version of a file that cannot be copied, and that version keeps its attributes.
     if (!hasChanged && file !== undefined && tracked.unsettled.has(file)) {
-      if (this.#identities.get(path) === identity) this.#copyMode(entry, found);
+      if (this.identities.get(path) === identity) this.#copyMode(entry, found);
       return;
     }
     const names = queue.table.hardLinks.namesOf(path);
-    const linked = names.values().map((name) => this.#identities.get(name)).find((one) => one !== undefined) ??
+    const linked = names.values().map((name) => this.identities.get(name)).find((one) => one !== undefined) ??
       identity;
     if (names.size > 0 && (linked !== identity || found.nlink === 1n)) {
       queue.push({ kind: "file", path, size, mode, blockBytes, modifiedMs });
     }
-    this.#identities.set(path, identity);
+    this.identities.set(path, identity);
     if (!this.#separateDatabases.has(path)) {
       this.#linkIf(path, found, (other) => other.size === size && other.sum === sum);
     }
@@ -172,7 +170,7 @@ export class TreeCopier {
   #comparedLink(path: string, found: BigIntStats): FileEntry | undefined {
     const identity = identityOf(found);
     const name = this.#otherNames(path, found).find((one) =>
-      this.#identities.get(one) === identity && this.#hasIdentity(one, identity)
+      this.identities.get(one) === identity && this.#hasIdentity(one, identity)
     );
     return name === undefined ? undefined : this.#file(name);
   }
@@ -203,11 +201,11 @@ export class TreeCopier {
   }
 
   #rename(change: Renaming): void {
-    const identity = this.#identities.get(change.from);
+    const identity = this.identities.get(change.from);
     this.queue.push(change);
-    if (identity === undefined) this.#identities.delete(change.path);
-    else this.#identities.set(change.path, identity);
-    if (change.kind === "rename") this.#identities.delete(change.from);
+    if (identity === undefined) this.identities.delete(change.path);
+    else this.identities.set(change.path, identity);
+    if (change.kind === "rename") this.identities.delete(change.from);
   }
 
   /** Removes a path from the copy if it is excluded, or its contents if it is a tagged cache. */
@@ -238,7 +236,7 @@ export class TreeCopier {
     return {
       path,
       copied: entry !== undefined && mayHaveLeft
-        ? { identity: this.#identities.get(path), size: entry.size, modifiedNs: entry.attributes?.modifiedNs }
+        ? { identity: this.identities.get(path), size: entry.size, modifiedNs: entry.attributes?.modifiedNs }
         : undefined,
       present: found?.isFile()
         ? { identity: identityOf(found), size: Number(found.size), modifiedNs: found.mtimeNs }

@@ -10,6 +10,12 @@ export function bucketOf(path: string): number {
   return (hash ^ hash >>> 16) & BUCKETS - 1;
 }
 
+/** Compares the `digests` of two tables. The result has a byte for each bucket, which is 1 if they differ. */
+export function differingBuckets(one: Uint8Array, other: Uint8Array): Uint8Array {
+  const [ours, theirs] = [one, other].map((bytes) => new BigUint64Array(new Uint8Array(bytes).buffer));
+  return Uint8Array.from(ours!, (digest, bucket) => Number(digest !== theirs![bucket]));
+}
+
 /** Returns an entry's part of its bucket's digest. `hash` is its part of the checksum, which covers no attributes. */
 export function digestOf(hash: bigint, attributes: Attributes | undefined): bigint {
   return attributes === undefined ? hash : Bun.hash.xxHash3(`${attributes.mode} ${attributes.modifiedNs}`, hash);

@@ -52,6 +52,7 @@ export class FileTable {
   /** The part of the checksum that comes from entries with names that are not UTF-8. */
   #nonUtf8Checksum = 0n;
   #blocks = 0;
+  #folders = 0;
 
   /** The entries by path. A folder comes before its contents. An entry need not show the table's later changes. */
   get entries(): ReadonlyPagedMap<TableEntry> {
@@ -76,6 +77,11 @@ export class FileTable {
   /** The number of pages and blocks in all files. */
   get blocks(): number {
     return this.#blocks;
+  }
+
+  /** The number of entries that are folders. */
+  get folders(): number {
+    return this.#folders;
   }
 
   /** Whether the folder has this checksum. A checksum in a backup of format 1 leaves out the names that are not UTF-8. */
@@ -113,6 +119,7 @@ export class FileTable {
     if (before !== undefined) this.#toggleInChecksum(before);
     this.#toggleInChecksum(entry);
     this.#blocks += blockCount(entry) - blockCount(before);
+    this.#folders += Number(entry.kind === "folder") - Number(before?.kind === "folder");
     this.#entries.set(entry.path, entry);
     if (entry.kind === "folder" && entry.isForeign) this.#foreignFolders.add(entry.path);
     else this.#foreignFolders.delete(entry.path);
@@ -133,6 +140,7 @@ export class FileTable {
     table.#checksum = this.#checksum;
     table.#nonUtf8Checksum = this.#nonUtf8Checksum;
     table.#blocks = this.#blocks;
+    table.#folders = this.#folders;
     table.#digests.set(this.#digests);
     for (const [path, from] of this.hardLinks.pairs()) table.hardLinks.add(path, from);
     return table;
@@ -226,6 +234,7 @@ export class FileTable {
   #delete(entry: TableEntry): void {
     this.#toggleInChecksum(entry);
     this.#blocks -= blockCount(entry);
+    if (entry.kind === "folder") this.#folders--;
     this.#entries.delete(entry.path);
     this.#foreignFolders.delete(entry.path);
     this.hardLinks.delete(entry.path);

@@ -9,6 +9,11 @@ export class HardLinks {
     return this.#groups.get(path) ?? NO_NAMES;
   }
 
+  /** Yields the paths that share their file with another one. */
+  paths(): IteratorObject<string> {
+    return this.#groups.keys();
+  }
+
   /** Records that `path` is a further name of the file `from`. */
   add(path: string, from: string): void {
     this.delete(path);

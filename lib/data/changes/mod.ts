@@ -13,6 +13,7 @@
  * A database appears as one file with its committed pages, without `-wal`, `-shm` and `-journal`.
  */
 export { afterLease } from "./after_lease.ts";
+export { bucketOf, differingBuckets } from "./bucket_digests.ts";
 export {
   type Change,
   CHANGE_FORMAT,
@@ -43,7 +44,7 @@ export { touchesForeignFolder } from "./foreign_folders.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";
 export { copyWithHoles, hashZeros, isZeros, runsOf, SECTOR_BYTES, zeros } from "./sparse_files.ts";
-export { syncPaths } from "./sync_paths.ts";
+export { hasMountsBelow, syncPaths } from "./sync_paths.ts";
 export { decodeTable, encodeTable, estimateEncodedBytes } from "./table_encoding.ts";
-export { ENTRY_CODEC, type FileEntry, hashesOf, type PagedEntry, pagedHashes, type TableEntry } from "./table_entry.ts";
+export { type FileEntry, hashesOf, pagedHashes, type TableEntry } from "./table_entry.ts";
 export { decodeDifference, encodeDifference } from "./table_difference.ts";

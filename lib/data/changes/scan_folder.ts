@@ -122,9 +122,11 @@ function* compareFiles(
   skips: (entry: FileEntry) => boolean,
 ): Generator<void, string | undefined, void> {
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
-  for (const path of table.entries.keys()) {
+  for (const first of table.entries.values()) {
+    const { path } = first;
     for (let offset = 0;; offset += buffer.length) {
-      const entry = table.entries.get(path);
+      // A batch may have changed the entry since the last read.
+      const entry = offset === 0 ? first : table.entries.get(path);
       if (entry?.kind !== "file" || offset > entry.size || skips(entry)) break;
       if (!orElse(() => matches(entry, offset, readAt(`${folder}/${path}`, offset, buffer)), false)) return path;
       yield;

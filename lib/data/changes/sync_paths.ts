@@ -40,7 +40,11 @@ function startFileSystemSync(folder: string): Bun.Subprocess | undefined {
   return Bun.spawn(["/bin/sync", "-f", path], { stdio: ["ignore", "ignore", "ignore"] });
 }
 
-function hasMountsBelow(path: string): boolean {
-  const escaped = path.replace(/[ \t\n\\]/g, (letter) => `\\${letter.charCodeAt(0).toString(8).padStart(3, "0")}`);
+/** Whether a further disk is mounted within a folder. Throws if the folder is missing. */
+export function hasMountsBelow(folder: string): boolean {
+  const escaped = realpathSync(folder).replace(
+    /[ \t\n\\]/g,
+    (letter) => `\\${letter.charCodeAt(0).toString(8).padStart(3, "0")}`,
+  );
   return readFileSync("/proc/self/mounts", "utf8").includes(` ${escaped}/`);
 }

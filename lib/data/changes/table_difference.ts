@@ -4,21 +4,20 @@
  * and of all foreign folders.
  */
 import { MalformedError, periodicYield } from "../../base/mod.ts";
-import { bucketOf, BUCKETS } from "./bucket_digests.ts";
+import { bucketOf, BUCKETS, differingBuckets } from "./bucket_digests.ts";
 import type { FileTable } from "./file_table.ts";
 import { decodeTable, encodeTable } from "./table_encoding.ts";
-import type { TableEntry } from "./table_entry.ts";
 
 /** Encodes the difference from the table that has these digests. `table` must not change meanwhile. Throws MalformedError. */
 export async function* encodeDifference(table: FileTable, digests: Uint8Array): AsyncGenerator<Uint8Array, void, void> {
   if (digests.length !== 8 * BUCKETS) throw new MalformedError(`a table's digests have ${digests.length} bytes`);
-  const [ours, theirs] = [table.digests, digests].map((bytes) => new BigUint64Array(new Uint8Array(bytes).buffer));
-  const differs = Uint8Array.from(ours!, (digest, bucket) => Number(digest !== theirs![bucket]));
-  const includes = (entry: TableEntry): boolean =>
-    differs[bucketOf(entry.path)] === 1 || table.hardLinks.namesOf(entry.path).size > 0 ||
-    (entry.kind === "folder" && entry.isForeign === true);
+  const differs = differingBuckets(table.digests, digests);
+  const always = new Set([...table.hardLinks.paths(), ...table.foreignFolders]);
   yield differs;
-  yield* encodeTable(table, { includes });
+  yield* encodeTable(table, {
+    paths: differs.includes(1) ? table.entries.keys() : always,
+    includes: (path) => differs[bucketOf(path)] === 1 || always.has(path),
+  });
 }
 
 /** Returns the table whose difference from `base` was encoded. Throws MalformedError. */

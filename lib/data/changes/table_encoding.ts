@@ -1,6 +1,6 @@
 /** The form in which a table is sent to another node, or stored in a backup: its entries, and then its hard links. */
 import { ByteReader, ByteWriter, KIB, MalformedError, periodicYield } from "../../base/mod.ts";
-import { decodeChanges, encodeChanges, readAttributes, writeAttributes } from "./change.ts";
+import { type Change, decodeChanges, encodeChanges, readAttributes, writeAttributes } from "./change.ts";
 import { FileTable } from "./file_table.ts";
 import { blockCount, sumOf, type TableEntry } from "./table_entry.ts";
 
@@ -18,8 +18,10 @@ export type TablePieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /** The options of `encodeTable`. */
 export interface EncodingOptions {
-  /** Selects entries. It must accept all hard links. @default all */
-  readonly includes?: (entry: TableEntry) => boolean;
+  /** The paths to look at. They must have all hard links. @default all */
+  readonly paths?: Iterable<string>;
+  /** Selects among them. It must accept all hard links. @default all */
+  readonly includes?: (path: string) => boolean;
   /** The size of each piece but the last. @default 256 KiB */
   readonly pieceBytes?: number;
 }
@@ -27,15 +29,15 @@ export interface EncodingOptions {
 /** Encodes a table, which must not change meanwhile. */
 export async function* encodeTable(
   table: FileTable,
-  { includes = () => true, pieceBytes = PIECE_BYTES }: EncodingOptions = {},
+  { paths = table.entries.keys(), includes = () => true, pieceBytes = PIECE_BYTES }: EncodingOptions = {},
 ): AsyncGenerator<Uint8Array, void, void> {
   const step = periodicYield();
   let writer = new ByteWriter();
-  for (const item of itemsOf(table)) {
+  for (const item of itemsOf(table, paths)) {
     const turn = step();
     if (turn !== undefined) await turn;
-    if ("from" in item) writer.block(encodeChanges([item]));
-    else if (includes(item)) writeEntry(writer, item);
+    if (typeof item !== "string") writer.block(encodeChanges([item]));
+    else if (includes(item)) writeEntry(writer, table.entries.get(item)!);
     if (writer.length < pieceBytes) continue;
     let rest = writer.finish();
     for (; rest.length >= pieceBytes; rest = rest.subarray(pieceBytes)) yield rest.subarray(0, pieceBytes);
@@ -78,8 +80,8 @@ export async function decodeTable(pieces: TablePieces): Promise<FileTable> {
   return table;
 }
 
-function* itemsOf(table: FileTable): Generator<TableEntry | { kind: "hardlink"; path: string; from: string }> {
-  yield* table.entries.values();
+function* itemsOf(table: FileTable, paths: Iterable<string>): Generator<string | Change> {
+  yield* paths;
   for (const [path, from] of table.hardLinks.pairs()) yield { kind: "hardlink", path, from };
 }
 

@@ -29,7 +29,7 @@ interface FolderEntry extends WithAttributes {
 export type TableEntry = FileEntry | FolderEntry | Extract<Change, { kind: "link" }> & WithAttributes;
 
 /** A `TableEntry` in JSON, without its path. */
-export type PagedEntry =
+type PagedEntry =
   | [kind: "folder", attributes: PagedAttributes, isForeign: boolean]
   | [kind: "link", attributes: PagedAttributes, target: string]
   | [

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KeyedMutex, MINUTE, orElse, succeeds } from "../../base/mod.ts";
+import { CellError, KeyedMutex, succeeds } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture, PreparedCapture, QUIET_FILE } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import {
@@ -19,25 +19,23 @@ import { isForked } from "./forks.ts";
 import { FormerOwner } from "./former_owner.ts";
 import { type Frame, Journal } from "./journal.ts";
 import { APPLIED_FILE, JournalApplier } from "./journal_applier.ts";
+import { Preparation } from "./preparation.ts";
 import { type JournaledFiles, replayJournal } from "./replay_journal.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { SentFile } from "./sent_file.ts";
 import { isTail, newSetAsideName, overwrittenPaths, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, removeCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
-/** How long a follower keeps its preparation for a takeover that does not come. */
-const PREPARED_MS = 2 * MINUTE;
-
 /** The open files and in-memory state of a copy that receives changes from the data's owner (a follower). */
 interface Loaded extends JournaledFiles {
   readonly table: FileTable;
   readonly check: DamageCheck;
+  readonly preparation: Preparation;
   position: Position | undefined;
   /** Whether the follower accepts batches, which it does once `follow` has given the owner its id and table. */
   hasSession: boolean;
   /** Set while a batch of several pieces arrives. */
   room?: BatchRoom | undefined;
-  prepared?: PreparedCapture | undefined;
 }
 
 /** This node's copy of a service's data, stored in a local folder. */
@@ -45,7 +43,6 @@ export class FolderCopy implements CopyDisk {
   readonly sent: SentFile;
   #stored: StoredCopy | undefined;
   #loaded: Loaded | undefined;
-  #preparedTimer: Timer | undefined;
   readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
   #operation: Promise<void> | undefined;
@@ -190,6 +187,7 @@ export class FolderCopy implements CopyDisk {
       if (isFirst || loaded.journal.isFull || this.#stored!.setAsideIn !== undefined) {
         await this.#checkpoint(loaded, isFirst);
       }
+      loaded.preparation.onBatch();
     });
   }
 
@@ -208,7 +206,7 @@ export class FolderCopy implements CopyDisk {
 
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }> {
     return this.#exclusively(async () => {
-      using prepared = takePrepared(await this.#load());
+      using prepared = (await this.#load())?.preparation.take();
       const known = await this.#endFollowing();
       if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
       const { folder, exclude } = this.options;
@@ -216,7 +214,7 @@ export class FolderCopy implements CopyDisk {
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
       if (known === undefined) return { checksum: "", capture: openCapture(folder, { ...this.options, onChange }) };
       using begun = prepared ?? new PreparedCapture(folder, known, this.options);
-      return { checksum: await this.replicatedChecksum(known), capture: await begun.open(onChange) };
+      return await begun.open(onChange);
     });
   }
 
@@ -297,12 +295,7 @@ export class FolderCopy implements CopyDisk {
 
   async #prepare(loaded: Loaded): Promise<void> {
     if (this.#loaded !== loaded) return;
-    clearTimeout(this.#preparedTimer);
-    takePrepared(loaded)?.[Symbol.dispose]();
-    // `own` tries again, and reports the error.
-    loaded.prepared = orElse(() => new PreparedCapture(this.options.folder, loaded.table, this.options), undefined);
-    await Promise.all([loaded.prepared?.list(), this.#exclusively(() => this.#loaded?.writer.sync())]);
-    this.#preparedTimer = setTimeout(() => takePrepared(this.#loaded)?.[Symbol.dispose](), PREPARED_MS).unref();
+    await Promise.all([loaded.preparation.beforeTakeover(), this.#exclusively(() => this.#loaded?.writer.sync())]);
   }
 
   #forget(): void {
@@ -369,7 +362,8 @@ export class FolderCopy implements CopyDisk {
 
   #setLoaded(files: JournaledFiles, table: FileTable, position: Position | undefined): Loaded {
     const check = new DamageCheck(this.options.folder, table);
-    return this.#loaded = { ...files, table, check, position, hasSession: false };
+    const preparation = new Preparation(this.options, table);
+    return this.#loaded = { ...files, table, check, preparation, position, hasSession: false };
   }
 
   #openFiles(): JournaledFiles {
@@ -381,7 +375,7 @@ export class FolderCopy implements CopyDisk {
   }
 
   #unload(): void {
-    using _prepared = takePrepared(this.#loaded);
+    using _preparation = this.#loaded?.preparation;
     using _journal = this.#loaded?.journal;
     using _writer = this.#loaded?.writer;
     this.#loaded = undefined;
@@ -436,12 +430,6 @@ export class FolderCopy implements CopyDisk {
     writeCopyState(this.options.metaFolder, this.options.folder, stored);
     this.#stored = stored;
   }
-}
-
-function takePrepared(loaded: Loaded | undefined): PreparedCapture | undefined {
-  const prepared = loaded?.prepared;
-  delete loaded?.prepared;
-  return prepared;
 }
 
 function newSalt(): number {

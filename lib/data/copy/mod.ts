@@ -15,6 +15,10 @@
  * watches its copy beforehand (`PreparedCapture`). The former owner keeps its last table (`former_owner.ts`), and each
  * follower sends only its difference from the new owner's table.
  *
+ * **A follower of a large folder always watches it** (`preparation.ts`). Of each unchanged file, a failover then costs
+ * only the `lstat` of the damage check. That call stays, because a write through a hard link outside of the folder, or
+ * from another machine to a network disk, has no event.
+ *
  * **A manual takeover overwrites no history.** Before a copy follows the new owner or is given up, it compares itself
  * with the state from which the takeover has gone on (`forks.ts`). If it has more, all its files are set aside, and not
  * only those that change, so that `cell data push` can make them the data again.

@@ -85,7 +85,7 @@ export class CapturedFolder implements Disposable {
   async takeOver(): Promise<FileTable> {
     const table = await scanFolder(this.path);
     using prepared = new PreparedCapture(this.path, table, this.#options);
-    this.#capture = await prepared.open(() => this.onChange());
+    this.#capture = (await prepared.open(() => this.onChange())).capture;
     return table.clone();
   }
 
