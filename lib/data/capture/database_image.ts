@@ -28,12 +28,12 @@ export class DatabaseImage extends FileImage {
   #hasSeenWal = false;
 
   /**
-   * Creates a database's image from known page hashes. They must describe the file as it was before its first inotify
-   * event.
+   * Creates a database's image from known page hashes. They must describe the file as it was after so many write events.
    */
-  static ofKnown(file: FileAccess, { blockBytes, size, hashes }: Contents): DatabaseImage {
+  static ofKnown(file: FileAccess, { blockBytes, size, hashes }: Contents, writes = 0): DatabaseImage {
     const image = Object.assign(new DatabaseImage(file, blockBytes), { size, hashes });
     image.#knownBlocks = image.blockCount;
+    image.#explainedWrites = writes;
     return image;
   }
 
@@ -59,6 +59,12 @@ export class DatabaseImage extends FileImage {
     if (!hasPageCount || size >= header.readUInt32BE(HEADER.pageCount) * pageBytes) return image;
     file.drain();
     return file.writes === writes ? "plain" : "locked";
+  }
+
+  /** Whether the hashes describe the main file as it is, so that `ofKnown` can make this image again. */
+  get isAtRest(): boolean {
+    return this.#wal === undefined && this.#journal === undefined && this.file.atWalRemoval === undefined &&
+      this.#knownBlocks === this.blockCount && this.#explainedWrites === this.file.writes;
   }
 
   /** The length of the file's beginning in which all hashes are known. */

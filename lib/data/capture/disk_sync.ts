@@ -38,9 +38,7 @@ export class DiskSync implements PathListener {
   #running = new PagedSet();
   /** Whether `#running` is still being filled, and so may lack a path that is renamed. */
   #isListing = false;
-  /** Each database's count of file events (`events`) when the last fsync of its main file began. */
-  readonly #syncedEvents = new WeakMap<TrackedFile, number>();
-  /** The same for the writes to the log of a key's database. */
+  /** The count of writes to the log of each key's database when the last fsync of that log began. */
   readonly #syncedLogWrites = new WeakMap<TrackedFile, number>();
   #hasRenamed = false;
   #overflows = -1;
@@ -86,8 +84,8 @@ export class DiskSync implements PathListener {
       // A call may outlast a failed sync, and must not take its path from the next one.
       const running = this.#running;
       await syncPaths(tracked.folder.path, running, async (path) => {
-        const file = tracked.files.getIfInHeap(path);
-        await (file?.isDatabase ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
+        const file = tracked.files.getDatabase(path);
+        await (file !== undefined ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
         tracked.drain();
         running.delete(path);
       });
@@ -120,8 +118,8 @@ export class DiskSync implements PathListener {
     if (isKey) this.#syncedLogWrites.set(file, walWrites);
     tracked.drain();
     const events = isKey ? file.writes : file.events;
-    if (!file.isReplaced && this.#syncedEvents.get(file) === events) return;
+    if (!file.isReplaced && file.syncedEvents === events) return;
     await syncWithin(tracked.folder, file.path);
-    this.#syncedEvents.set(file, events);
+    file.syncedEvents = events;
   }
 }

@@ -86,15 +86,21 @@ export class FileAccess {
   /** Whether the WAL's descriptor is known to have been opened before the program removed that WAL. */
   hasEarlyWal = false;
   #writesBeforeWal = -1;
+  /** Whether the WAL has been written since it was last removed. */
+  #hasWrittenWal = false;
   #usedAtMs = 0;
   #fds: { [suffix in Suffix]?: number | undefined } = {};
 
   constructor(readonly context: FileContext, readonly path: string) {}
 
-  /** Whether the file has no descriptors, and nothing has shown that SQLite uses it. */
-  protected get isClosedAndPlain(): boolean {
-    return !this.context.opened.has(this) && !this.locksByFolder && !this.isUsedBySqlite && !this.createsWal &&
-      this.walWrites === 0 && this.walRemovals === 0;
+  /** Whether the file has no descriptors, and no WAL that the program has written or is expected to. */
+  protected get isClosed(): boolean {
+    return !this.context.opened.has(this) && !this.#hasWrittenWal && !this.createsWal;
+  }
+
+  /** Whether an event or a lock has shown that SQLite uses the file. */
+  protected get hasTracesOfSqlite(): boolean {
+    return this.locksByFolder || this.isUsedBySqlite || this.walWrites > 0 || this.walRemovals > 0;
   }
 
   /** Returns the main file's descriptor, opening it if needed. Throws FileReplaced. */
@@ -154,9 +160,11 @@ export class FileAccess {
     if (mask & (IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO)) {
       this.atWalRemoval ??= { writes: this.writes, walWrites: this.walWrites, writesBeforeWal: this.#writesBeforeWal };
       this.walRemovals++;
+      this.#hasWrittenWal = false;
     }
     if (!(mask & (IN.MODIFY | IN.MOVED_TO))) return this.createsWal && (mask & IN.DELETE) !== 0;
     this.walWrites++;
+    this.#hasWrittenWal = true;
     this.#writesBeforeWal = this.writes;
     return true;
   }

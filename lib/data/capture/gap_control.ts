@@ -90,6 +90,12 @@ export class GapControl {
     return this.rehash?.isSlow === true && !this.file.locksByFolder;
   }
 
+  /** Whether no countermeasure is running, or has left anything to undo. */
+  get isIdle(): boolean {
+    return this.#locks.size === 0 &&
+      [this.#lease, this.#delay, this.#guard, this.rehash, this.orphanedLog].every((one) => one === undefined);
+  }
+
   get isDelayingProgram(): boolean {
     return this.#lease !== undefined;
   }

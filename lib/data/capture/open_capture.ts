@@ -133,8 +133,8 @@ export class FolderCapture implements Capture, PathListener {
 
   onChange(path: string): void {
     this.#hasChanged = true;
-    const file = this.tracked.files.getIfInHeap(path);
-    if (file?.isDatabase) this.#active.add(file);
+    const file = this.tracked.files.getDatabase(path);
+    if (file !== undefined) this.#active.add(file);
     if (this.#timer !== undefined && this.#pollMs > NOTIFY_MS) this.#schedule(POLL_MS_MIN);
   }
 

@@ -2,6 +2,7 @@ import { fstatSync } from "node:fs";
 import { MS, SECOND } from "../../base/mod.ts";
 import { awaitRunningWrite, IN } from "../../host/sys/file_events/mod.ts";
 import { blockBytesOf, hashesOf, pagedHashes, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { isKeyPath } from "../watch/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
 import { DatabaseImage } from "./database_image.ts";
@@ -40,8 +41,8 @@ export interface StampedContents extends Contents {
 
 /** The whole state of an ordinary `TrackedFile`, in JSON. */
 export type PagedFile = [
-  counts: [events: number, writes: number, blocks: number],
-  flags: [mayHaveCopies: boolean, isSkipped: boolean],
+  counts: [events: number, writes: number, blocks: number, syncedEvents: number],
+  flags: [mayHaveCopies: boolean, isSkipped: boolean, isDatabase: boolean],
   inode: number | null,
   writer: PagedWriter,
   stamp: [size: string, mtimeNs: string, ctimeNs: string] | null,
@@ -63,6 +64,8 @@ export class TrackedFile extends FileAccess {
   mayHaveCopies = false;
   /** The number of inotify events for this file, not counting those for its SQLite WAL or journal. */
   events = 0;
+  /** A database's count of events when the last fsync of its main file began. See `DiskSync`. */
+  syncedEvents = -1;
   /** Whether a reader has relied on `QuietFiles`, and the background check has yet to read the file. */
   isSkipped = false;
   inode: number | undefined;
@@ -94,32 +97,34 @@ export class TrackedFile extends FileAccess {
   static pageIn(context: FileContext, path: string, stored: PagedFile): TrackedFile {
     const [counts, flags, inode, writer, stamp, stampedAtMs, [writes, closes, atMs], image] = stored;
     const file = new TrackedFile(context, path);
-    [file.events, file.writes, file.blocks] = counts;
-    [file.mayHaveCopies, file.isSkipped] = flags;
+    [file.events, file.writes, file.blocks, file.syncedEvents] = counts;
+    [file.mayHaveCopies, file.isSkipped, file.isDatabase] = flags;
     file.inode = inode ?? undefined;
     file.writer = WriterState.pageIn(writer);
     if (stamp) file.stamp = { size: BigInt(stamp[0]), mtimeNs: BigInt(stamp[1]), ctimeNs: BigInt(stamp[2]) };
     file.stampedAtMs = stampedAtMs ?? Infinity;
     file.#hashed = { writes, closes, atMs };
     if (image) {
-      file.#image = Object.assign(new FileImage(file, image[1]), { size: image[0], hashes: hashesOf(image[2]) });
+      file.#image = file.#imageOf({ size: image[0], blockBytes: image[1], hashes: hashesOf(image[2]) }, file.writes);
     }
     return file;
   }
 
   /**
    * Returns the file's state, after which this object counts as replaced. Returns undefined if the file has to stay in
-   * the heap: it is in use, large, a database, intercepted, overwritten, mapped or unprotected.
+   * the heap: it is in use, large, intercepted, overwritten, mapped, unprotected, or a database other than a closed key's.
    */
   pageOut(): PagedFile | undefined {
     if (!this.#isOrdinary()) return undefined;
     const { stamp } = this;
-    const image = this.#image;
-    const hashes = image === undefined ? [] : pagedHashes(image);
+    const hashes = this.#image === undefined ? [] : pagedHashes(this.#image);
     if (hashes === undefined) return undefined;
+    // The state of a log is not stored, so such a database is hashed again at its next use. It is small.
+    const isStored = !this.isDatabase || (this.#image instanceof DatabaseImage && this.#image.isAtRest);
+    const image = isStored ? this.#image : undefined;
     const stored: PagedFile = [
-      [this.events, this.writes, this.blocks],
-      [this.mayHaveCopies, this.isSkipped],
+      [this.events, this.writes, this.blocks, this.syncedEvents],
+      [this.mayHaveCopies, this.isSkipped, this.isDatabase],
       this.inode ?? null,
       this.writer.pageOut(),
       stamp ? [`${stamp.size}`, `${stamp.mtimeNs}`, `${stamp.ctimeNs}`] : null,
@@ -165,11 +170,8 @@ export class TrackedFile extends FileAccess {
    * before its first inotify event.
    */
   adopt(known: StampedContents): void {
-    const { size, hashes, blockBytes } = known;
-    this.isDatabase = blockBytes !== PLAIN_BLOCK_BYTES;
-    this.#image = this.isDatabase
-      ? DatabaseImage.ofKnown(this, known)
-      : Object.assign(new FileImage(this, blockBytes), { size, hashes });
+    this.isDatabase = known.blockBytes !== PLAIN_BLOCK_BYTES;
+    this.#image = this.#imageOf(known, 0);
     this.charge(this.#image.blockCount);
     this.stamp = known.stamp;
     this.#hashed.atMs = Date.now();
@@ -227,11 +229,22 @@ export class TrackedFile extends FileAccess {
   /** Whether a `PagedFile` has room for the file's whole state, and no set or task holds this object. */
   #isOrdinary(): boolean {
     const { context } = this;
-    if (this.isReplaced || this.users > 0 || this.#job !== undefined || !this.isClosedAndPlain) return false;
+    if (this.isReplaced || this.users > 0 || this.#job !== undefined || !this.isClosed) return false;
     if (this.problem !== undefined || context.unsettled.has(this) || context.isMapped(this)) return false;
-    if (this.isDatabase || this.gapControl !== undefined) return false;
     if (this.#growing !== undefined || this.writer.isOverwritten || this.#silentChanges > 0) return false;
-    return this.#image === undefined || this.#image.constructor === FileImage;
+    const isPlain = this.#image === undefined || this.#image.constructor === FileImage;
+    // Only keys are many, and SQLite alone writes them, always in the same way.
+    if (isKeyPath(this.path)) {
+      return (isPlain || this.#image instanceof DatabaseImage) && this.gapControl?.isIdle !== false;
+    }
+    return isPlain && !this.isDatabase && !this.hasTracesOfSqlite && this.gapControl === undefined;
+  }
+
+  /** Makes an image from the hashes that the file had after so many write events. */
+  #imageOf(known: Contents, writes: number): FileImage {
+    const { size, hashes, blockBytes } = known;
+    if (this.isDatabase) return DatabaseImage.ofKnown(this, known, writes);
+    return Object.assign(new FileImage(this, blockBytes), { size, hashes });
   }
 
   *#finishJob(): Steps {

@@ -1,13 +1,16 @@
+import { Database } from "bun:sqlite";
 import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
 import type { Random } from "../../base/sim/mod.ts";
 import { forEachFixedSeed, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
+import { KEYS_FOLDER } from "../../host/home/mod.ts";
 import { FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
 import { HEAP_ENTRIES_MAX } from "../paged/mod.ts";
 import { CLOCK_TICK_MS } from "../watch/mod.ts";
 import { REMOVED_PATHS_MAX } from "./change_queue.ts";
+import { DiskSync } from "./disk_sync.ts";
 import { FileImage } from "./file_image.ts";
 import { FolderReader } from "./folder_reader.ts";
 import { trackFolder } from "./open_capture.ts";
@@ -175,6 +178,65 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
       expect(changes.filter(({ kind }) => kind === "write").map(({ path }) => path)).toEqual([path]);
     }
   }, MINUTE);
+});
+
+describe.if(process.platform === "linux")("the database of a key", () => {
+  const KEY = `${KEYS_FOLDER}/key`;
+
+  /** Opens the key as a worker does, and adds a row. */
+  function write(folder: CapturedFolder): Database {
+    fs.mkdirSync(folder.at(KEYS_FOLDER), { recursive: true });
+    const database = new Database(folder.at(KEY));
+    database.run("PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = OFF; PRAGMA journal_mode = WAL");
+    database.run("CREATE TABLE IF NOT EXISTS rows (bytes); INSERT INTO rows VALUES (randomblob(3000))");
+    return database;
+  }
+
+  /** Fills the heap with other paths, and returns whether that has paged the key out. */
+  async function crowdOut(tracked: TrackedFolder): Promise<boolean> {
+    await runSteps(tracked.catchUp());
+    tracked.track(KEY).close();
+    for (const path of PATHS.slice(0, 2 * HEAP_ENTRIES_MAX)) tracked.track(path);
+    await new Promise(setImmediate);
+    return tracked.files.getIfInHeap(KEY) === undefined;
+  }
+
+  test("leaves the heap only while it is closed, and all its commits reach a copy", async () => {
+    using folder = new CapturedFolder();
+    using tracked = track(folder);
+    const copy = copyOf(tracked, folder);
+    fs.mkdirSync(folder.at(KEYS_FOLDER));
+    await copy.pull();
+    let rows = 0;
+    // Each bit decides whether the copy reads at one of the moments.
+    for (let moments = 0; moments < 8; moments++) {
+      const database = write(folder);
+      if (moments & 1) await copy.pull();
+      database.run("INSERT INTO rows VALUES (1)");
+      rows += 2;
+      if (moments & 2) await copy.pull();
+      expect(await crowdOut(tracked)).toBe(false);
+      database.close();
+      if (moments & 4) await copy.pull();
+      expect(await crowdOut(tracked)).toBe(true);
+      await copy.pull();
+      expect(copy.query("SELECT count(*) FROM rows", KEY)).toEqual([rows]);
+    }
+  }, MINUTE);
+
+  test("has a log from before the capture synced, although it is paged out", async () => {
+    using folder = new CapturedFolder();
+    using _database = write(folder);
+    using tracked = track(folder);
+    await copyOf(tracked, folder).pull();
+    const sync = new DiskSync(tracked);
+    await sync.sync();
+    tracked.announce(KEY);
+    expect(await crowdOut(tracked)).toBe(true);
+    using opened = spyOn(tracked.folder, "openFile");
+    await sync.sync();
+    expect(opened.mock.calls.map(([path]) => path)).toContain(`${KEY}-wal`);
+  });
 });
 
 test.if(process.platform === "linux")("a file comes back from a page with all its fields", async () => {

@@ -1,5 +1,6 @@
 import { parentOf } from "../changes/mod.ts";
 import { type Codec, PagedMap, type ReadonlyPagedMap } from "../paged/mod.ts";
+import { isKeyPath } from "../watch/mod.ts";
 import type { FileContext } from "./file_access.ts";
 import { type PagedFile, TrackedFile } from "./tracked_file.ts";
 
@@ -77,6 +78,12 @@ export class TrackedFiles {
   /** Like `get`, but undefined for a file that is paged out. `TrackedFile.pageOut` names those that never are. */
   getIfInHeap(path: string): TrackedFile | undefined {
     return this.#byPath.isInHeap(path) ? this.#byPath.get(path) : undefined;
+  }
+
+  /** Like `get`, but undefined for a file that is not known to be a database. It pages in only the files of keys. */
+  getDatabase(path: string): TrackedFile | undefined {
+    const file = isKeyPath(path) ? this.get(path) : this.getIfInHeap(path);
+    return file?.isDatabase ? file : undefined;
   }
 
   /** Lists the files that are not paged out. */
