@@ -3,10 +3,11 @@ import { promisify } from "node:util";
 import { tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
 import { afterLease, syncPaths } from "../changes/mod.ts";
+import { PagedSet } from "../paged/mod.ts";
 import { isKeyPath } from "../watch/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import type { PathListener } from "./folder_context.ts";
-import { runSteps } from "./steps.ts";
+import { runSteps, type Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
@@ -33,11 +34,11 @@ async function openAndSync(open: () => number | undefined, sync: typeof fsync): 
 
 /** Makes a folder's changes durable, whether the program syncs or not. */
 export class DiskSync implements PathListener {
-  #unsynced = new Set<string>();
-  #running = new Set<string>();
-  /** Each database's count of file events (`events`) when the last fsync of its main file began. */
-  readonly #syncedEvents = new WeakMap<TrackedFile, number>();
-  /** The same for the writes to the log of a key's database. */
+  #unsynced = new PagedSet();
+  #running = new PagedSet();
+  /** Whether `#running` is still being filled, and so may lack a path that is renamed. */
+  #isListing = false;
+  /** The count of writes to the log of each key's database when the last fsync of that log began. */
   readonly #syncedLogWrites = new WeakMap<TrackedFile, number>();
   #hasRenamed = false;
   #overflows = -1;
@@ -66,7 +67,7 @@ export class DiskSync implements PathListener {
   }
 
   onRename(from: string, _to: string, isFolder: boolean): void {
-    if (isFolder || this.#running.has(from)) this.#hasRenamed = true;
+    if (isFolder || this.#isListing || this.#running.has(from)) this.#hasRenamed = true;
   }
 
   async #syncAll(): Promise<void> {
@@ -74,25 +75,33 @@ export class DiskSync implements PathListener {
     this.#next = undefined;
     for (let round = 0; round === 0 || (this.#hasRenamed && round < ROUNDS_MAX); round++) {
       await runSteps(tracked.catchUp());
-      this.#running = this.#overflows === tracked.overflows ? this.#unsynced : this.#allButInitial();
-      this.#unsynced = new Set();
+      const isWhole = this.#overflows !== tracked.overflows;
+      this.#running = isWhole ? new PagedSet(["."]) : this.#unsynced;
+      this.#unsynced = new PagedSet();
       this.#overflows = tracked.overflows;
       this.#hasRenamed = false;
-      await syncPaths(tracked.folder.path, this.#running, async (path) => {
-        const file = tracked.files.get(path);
-        await (file?.isDatabase ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
+      if (isWhole) await runSteps(this.#addAllButInitial());
+      // A call may outlast a failed sync, and must not take its path from the next one.
+      const running = this.#running;
+      await syncPaths(tracked.folder.path, running, async (path) => {
+        const file = tracked.files.getDatabase(path);
+        await (file !== undefined ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
         tracked.drain();
-        this.#running.delete(path);
+        running.delete(path);
       });
-      this.#running.clear();
+      running.clear();
     }
     tracked.folder.assertPresent();
   }
 
-  #allButInitial(): Set<string> {
-    const paths = new Set(["."]);
-    for (const { path, initial } of this.tracked.files.values()) if (initial === undefined) paths.add(path);
-    return paths;
+  *#addAllButInitial(): Steps {
+    this.#isListing = true;
+    const { files, initial } = this.tracked;
+    for (const path of initial?.doubtful() ?? files.snapshot().keys()) {
+      if (files.has(path)) this.#running.add(path);
+      yield;
+    }
+    this.#isListing = false;
   }
 
   /** Most commits write only the log. The main file is skipped then, because even a clean file's sync flushes the disk. */
@@ -109,8 +118,8 @@ export class DiskSync implements PathListener {
     if (isKey) this.#syncedLogWrites.set(file, walWrites);
     tracked.drain();
     const events = isKey ? file.writes : file.events;
-    if (!file.isReplaced && this.#syncedEvents.get(file) === events) return;
+    if (!file.isReplaced && file.syncedEvents === events) return;
     await syncWithin(tracked.folder, file.path);
-    this.#syncedEvents.set(file, events);
+    file.syncedEvents = events;
   }
 }

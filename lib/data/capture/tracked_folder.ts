@@ -1,6 +1,7 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import { isInnerPath, parentOf } from "../changes/mod.ts";
+import type { ReadonlyPagedMap } from "../paged/mod.ts";
 import {
   CLOCK_TICK_MS,
   databaseOf,
@@ -14,23 +15,27 @@ import type { CaptureOptions, UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, NAME_EVENTS } from "./file_access.ts";
 import type { FolderContext, PathListener } from "./folder_context.ts";
+import type { InitialState } from "./initial_state.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
 import { ProgramPause } from "./program_pause.ts";
 import { QuietFiles } from "./quiet_files.ts";
 import { SilentChanges } from "./silent_changes.ts";
 import type { Steps } from "./steps.ts";
-import { type StampedContents, TrackedFile } from "./tracked_file.ts";
+import { TrackedFile } from "./tracked_file.ts";
+import { type FileView, TrackedFiles } from "./tracked_files.ts";
 import { VanishedLinks } from "./vanished_links.ts";
 import { WriteLogs } from "./write_logs.ts";
 
 /** The maximum number of `listNext` calls with which the constructor lists the folder, before the program can start. */
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
+/** The number of overflows during one listing whose hashes are kept. */
+const FORMER_MAX = 8;
 
 /** Tracks the files of a folder through its inotify events. */
 export class TrackedFolder implements FolderContext, Disposable {
-  readonly files = new Map<string, TrackedFile>();
+  readonly files: TrackedFiles = new TrackedFiles(this);
   readonly opened = new Set<FileAccess>();
   readonly listeners = new Set<PathListener>();
   readonly unsettled = new Set<TrackedFile>();
@@ -46,6 +51,8 @@ export class TrackedFolder implements FolderContext, Disposable {
   readonly maySwitchToWal: () => boolean;
   readonly quietFiles: QuietFiles;
   readonly watch: FolderWatch;
+  /** Set by a `PreparedCapture`, until events are missed. */
+  initial: InitialState | undefined;
   /** See `Capture.incompleteBatches`. */
   incompleteBatches = 0;
   /** See `Capture.skewedDatabases`. */
@@ -58,11 +65,10 @@ export class TrackedFolder implements FolderContext, Disposable {
   overflows = 0;
   deletedAtMs = -Infinity;
   /**
-   * Block hashes from earlier, by path. When a directory listing finds a file that has not changed since `atMs`, these
-   * spare hashing it again.
+   * The files from before each `startOver`, the latest first. When a directory listing finds a file that has not changed
+   * since it was hashed, these spare hashing it again.
    */
-  readonly #known = new Map<string, StampedContents & { readonly atMs: number; readonly inode: number | undefined }>();
-  readonly #byInode = new Map<number, TrackedFile[]>();
+  #former: ReadonlyPagedMap<FileView>[] = [];
   /** The source paths of renames whose target event is still to come, by inotify cookie. */
   readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
   readonly #moved = new MovedContents();
@@ -124,7 +130,7 @@ export class TrackedFolder implements FolderContext, Disposable {
 
   /** Returns the files for which `noteInode` has recorded this inode. */
   linksOf(inode: number): readonly TrackedFile[] {
-    return this.#byInode.get(inode) ?? [];
+    return this.files.linksOf(inode);
   }
 
   drain(): void {
@@ -136,11 +142,12 @@ export class TrackedFolder implements FolderContext, Disposable {
   /** Notifies the listeners of all changes made before this call. Throws if the folder cannot be watched. */
   *catchUp(): Steps {
     if (this.updateFilter()) this.startOver();
-    for (this.drain(); this.watch.listNext(); this.drain()) yield;
+    // A folder is listed only after the files that had its name before have left.
+    for (this.drain(); this.files.dropNext() || this.watch.listNext(); this.drain()) yield;
     this.writeLogs.discover();
     this.writeLogs.read();
     this.#isListingAll = false;
-    if (this.#known.size > 0) this.#known.clear();
+    this.#former.length = 0;
     this.#moved.clear();
     const reason = this.watch.unwatched.get("");
     if (reason !== undefined && !this.hasProgramEnded) {
@@ -159,19 +166,18 @@ export class TrackedFolder implements FolderContext, Disposable {
   /** Discards all state that depends on file events, after events were missed. */
   startOver(): void {
     this.overflows++;
+    this.initial = undefined;
     this.#isListingAll = true;
-    for (const file of this.files.values()) {
-      const contents = file.plainContents;
-      if (contents !== undefined) this.#known.set(file.path, { ...contents, inode: file.inode });
-      this.forget(file);
-    }
+    this.#former = [this.files.snapshot(), ...this.#former].slice(0, FORMER_MAX);
+    this.forgetAll();
     this.watch.listAgain("");
   }
 
   track(path: string): TrackedFile {
     let file = this.files.get(path);
     if (file !== undefined) return file;
-    this.files.set(path, file = new TrackedFile(this, path));
+    this.files.add(file = new TrackedFile(this, path));
+    this.initial?.onChange(path);
     if (!isInnerPath(path)) this.report(file, "its path is too long");
     return file;
   }
@@ -187,11 +193,11 @@ export class TrackedFolder implements FolderContext, Disposable {
    */
   noteInode(file: TrackedFile, inode: number): void {
     if (file.inode !== undefined || file.isReplaced) return;
-    const links = this.#byInode.get(file.inode = inode) ?? [];
+    const links = this.linksOf(file.inode = inode);
     if (file.writes > 0) { for (const link of links) this.#deliver(link, IN.MODIFY); }
-    links.push(file);
-    if (links.length > 1) this.vanishedLinks.followUntilClosed(file);
-    this.#byInode.set(inode, links);
+    if (links.length > 0) this.vanishedLinks.followUntilClosed(file);
+    this.files.addLink(file);
+    this.vanishedLinks.onIdentified(file);
   }
 
   forget(file: TrackedFile): void {
@@ -199,16 +205,22 @@ export class TrackedFolder implements FolderContext, Disposable {
     file.isReplaced = true;
     file.gapControl?.release();
     file.charge(0);
-    this.files.delete(file.path);
+    this.files.delete(file);
+    this.initial?.onChange(file.path);
     this.unsettled.delete(file);
-    const links = this.#byInode.get(file.inode ?? -1);
-    links?.splice(links.indexOf(file), 1);
-    if (links?.length === 0) this.#byInode.delete(file.inode!);
     this.vanishedLinks.onGone(file);
   }
 
+  /** Forgets all files, without paging any in. */
+  forgetAll(): void {
+    for (const file of this.files.inHeap()) this.forget(file);
+    this.files.clear();
+    this.blocks = 0;
+    this.vanishedLinks.onAllGone();
+  }
+
   announce(path: string): void {
-    this.#forgetInitial(path);
+    this.initial?.onChange(path);
     for (const listener of this.listeners) listener.onChange(path);
   }
 
@@ -219,7 +231,7 @@ export class TrackedFolder implements FolderContext, Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const file of this.files.values()) {
+    for (const file of this.files.inHeap()) {
       file.isReplaced = true;
       file.gapControl?.release();
     }
@@ -232,17 +244,12 @@ export class TrackedFolder implements FolderContext, Disposable {
     this.folder[Symbol.dispose]();
   }
 
-  #forgetInitial(path: string): void {
-    const file = this.files.get(path);
-    if (file !== undefined) file.initial = undefined;
-  }
-
   #onEvent(path: string, mask: number, cookie: number): void {
     if (this.divertedTo !== undefined) return this.divertedTo(path, mask);
     this.events++;
     if (mask & IN.OVERFLOW) return this.startOver();
     if (mask & NAME_EVENTS) {
-      this.#forgetInitial(parentOf(path));
+      this.initial?.onChange(parentOf(path));
       for (const listener of this.listeners) listener.onNameChange?.(path);
     }
     if (mask & IN.ISDIR) {
@@ -257,7 +264,7 @@ export class TrackedFolder implements FolderContext, Disposable {
     if (mask & NAME_EVENTS) return this.#onNameEvent(path, mask, cookie);
     const file = this.track(path);
     this.vanishedLinks.onEvent(file, mask);
-    for (const link of this.#byInode.get(file.inode ?? -1) ?? [file]) this.#deliver(link, mask);
+    for (const link of file.inode === undefined ? [file] : this.linksOf(file.inode)) this.#deliver(link, mask);
     if (!(mask & IN.CLOSE_WRITE) || file.isDatabase) return;
     for (const other of this.unsettled) if (other.writer.isOpenElsewhere) this.announce(other.path);
   }
@@ -271,17 +278,22 @@ export class TrackedFolder implements FolderContext, Disposable {
     const before = this.files.get(path);
     // Discard what was known about the path, because inotify events for it may have been missed.
     if (before !== undefined) this.forget(before);
-    const known = before === undefined ? this.#known.get(path) : undefined;
+    const former = before === undefined ? this.#formerAt(path) : undefined;
+    const known = former?.plainContents;
     const file = this.track(path);
     file.mayHaveCopies = this.#isListingAll || before?.mayHaveCopies === true;
     const found = known && orElse(() => this.folder.stat(path), undefined);
-    if (known && found?.isFile() && found.size === known.size && found.ino === (known.inode ?? found.ino)) {
+    if (known && found?.isFile() && found.size === known.size && found.ino === (former.inode ?? found.ino)) {
       if (found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);
       this.noteInode(file, found.ino);
     }
     if (known === undefined) this.#adoptMoved(file, undefined);
-    this.#known.delete(path);
     this.announce(path);
+  }
+
+  /** Only the latest state counts. If that has no hashes, an event has shown that the earlier ones are outdated. */
+  #formerAt(path: string): FileView | undefined {
+    return this.#former.values().map((files) => files.get(path)).find((file) => file !== undefined);
   }
 
   /** Gives a file the hashes that it had under another name. `source` is given if the file itself was renamed. */
@@ -306,18 +318,18 @@ export class TrackedFolder implements FolderContext, Disposable {
     } catch (error) {
       this.log(`warn: ${JSON.stringify(path)} was renamed or replaced without its log: ${toCellError(error).message}`);
     }
-    const gone = before === undefined ? [] : [before];
+    const seenMs = this.#drainedAtMs - CLOCK_TICK_MS;
+    const leave = (file: TrackedFile): void => {
+      if (mask & IN.MOVED_FROM) this.#moved.add(file, seenMs);
+      this.forget(file);
+      this.announce(file.path);
+    };
+    if (before !== undefined) leave(before);
     if (mask & IN.ISDIR && mask & (IN.MOVED_FROM | IN.MOVED_TO)) {
       // Discard the cached hashes. The files of a renamed folder keep their timestamps, so they could be mistaken for
       // unchanged files.
-      this.#known.clear();
-      const prefix = `${path}/`;
-      for (const file of this.files.values()) if (file.path.startsWith(prefix)) gone.push(file);
-    }
-    for (const file of gone) {
-      if (mask & IN.MOVED_FROM) this.#moved.add(file, this.#drainedAtMs - CLOCK_TICK_MS);
-      this.forget(file);
-      this.announce(file.path);
+      this.#former.length = 0;
+      this.files.vacate(path, leave);
     }
     if (mask & IN.ISDIR) this.silentChanges?.disks.forget(path);
     if (mask & IN.DELETE) this.deletedAtMs = performance.now();

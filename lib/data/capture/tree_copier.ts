@@ -5,10 +5,12 @@ import {
   type FileEntry,
   identityOf,
   isInnerPath,
+  parentOf,
   PLAIN_BLOCK_BYTES,
   type TableEntry,
   touchesForeignFolder,
 } from "../changes/mod.ts";
+import { PagedMap, PagedSet } from "../paged/mod.ts";
 import { isKeyPath, isNeverCopied } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { findRenames, hasSameFile, type PathState, type Renaming } from "./find_renames.ts";
@@ -18,8 +20,11 @@ import type { TrackedFolder } from "./tracked_folder.ts";
 
 /** Adds renames, hard links and attributes to the contents that a `PathCopier` copies, and removes excluded paths. */
 export class TreeCopier {
-  /** For each file of the copy that has been compared, the identity of the file from which it has its contents. */
-  readonly #identities = new Map<string, string>();
+  /**
+   * For each file of the copy that has been compared, the identity of the file from which it has its contents. The
+   * reader adds the files that it knows to be equal, and therefore does not pass to `copy`.
+   */
+  identities: PagedMap<string> = new PagedMap();
   /**
    * The hard links of databases that have been written. SQLite keeps a log for each name, so the names differ in their
    * commits, and stay separate files in the copy until the program has ended.
@@ -35,25 +40,29 @@ export class TreeCopier {
   ) {}
 
   /** Renames the copy's files that have moved from one of these paths to another. Each path must be copied afterwards. */
-  *copyRenames(changed: readonly string[]): Steps {
+  *copyRenames(changed: Iterable<string>): Steps {
     // The database of a key never moves, so a batch need not look at each of them twice.
-    const paths = changed.filter((path) => !isKeyPath(path));
-    if (paths.length < 2) return;
+    const paths = new PagedSet();
+    for (const path of changed) yield void (isKeyPath(path) || paths.add(path));
+    if (paths.size < 2) return;
     const states: PathState[] = [];
-    for (const path of paths) if (this.#file(path) !== undefined) yield void states.push(this.#stateOf(path));
-    if (states.every(hasSameFile)) return;
-    for (const path of paths) if (this.#file(path) === undefined) yield void states.push(this.#stateOf(path));
-    for (const rename of findRenames(states, `.renamed-${crypto.randomUUID()}-`)) yield void this.#rename(rename);
-  }
-
-  /** Records that the copy has the file with this identity, which therefore is not passed to `copy`. */
-  noteEqual(path: string, identity: string): void {
-    this.#identities.set(path, identity);
+    for (const path of paths) {
+      const state = this.#file(path) && this.#stateOf(path);
+      if (state !== undefined && !hasSameFile(state)) states.push(state);
+      yield;
+    }
+    for (const path of states.length === 0 ? [] : paths) {
+      if (this.#file(path) === undefined) states.push(this.#stateOf(path));
+      yield;
+    }
+    paths.clear();
+    const renames = yield* findRenames(states, `.renamed-${crypto.randomUUID()}-`);
+    for (const rename of renames) yield void this.#rename(rename);
   }
 
   /** Queues the changes that bring one path up to date. Throws like `PathCopier.copy`. */
   *copy(path: string): Steps {
-    this.#removeExcluded(path);
+    yield* this.#removeExcluded(path);
     let found = this.#status(path);
     if (found?.isFile() && found.nlink > 1 && this.#comparedLink(path, found) === undefined) {
       // The copy may have the contents under a name that has had no event, and so has not been compared.
@@ -83,7 +92,7 @@ export class TreeCopier {
     const { queue } = this;
     if (found?.isFile()) this.#linkIf(path, found, (other) => other.blockBytes === PLAIN_BLOCK_BYTES);
     const first = path;
-    const before = this.#entry(path);
+    const { count } = queue;
     const wasLinked = queue.table.hardLinks.namesOf(path).size > 0;
     const identity = found && identityOf(found);
     // A change of contents separates a file from its other names, for which the copy would duplicate the whole file.
@@ -97,7 +106,7 @@ export class TreeCopier {
       if (removed.length > 0) {
         throw new CellError("UNAVAILABLE", `copying ${JSON.stringify(path)}: the program replaced it meanwhile`);
       }
-      const hasContents = this.#entry(path) !== before || this.#identities.get(path) === identity;
+      const hasContents = queue.count > count || this.identities.get(path) === identity;
       if (path === first && hasContents) path = this.#followRename(path, identity);
       found = this.#status(path);
       return path;
@@ -105,9 +114,9 @@ export class TreeCopier {
     queue.beforeFileChange = undefined;
     const entry = this.#entry(path);
     if (entry?.kind !== "file") {
-      this.#identities.delete(path);
+      this.identities.delete(path);
       this.#separateDatabases.delete(path);
-    } else if (found?.isFile()) this.#finishFile(entry, found, entry !== before);
+    } else if (found?.isFile()) this.#finishFile(entry, found, queue.count > count);
     for (const name of removed) this.#rename({ kind: "hardlink", path: name, from: path });
     if (entry?.kind === "link" && found?.isSymbolicLink()) this.#copyAttributes(entry, found);
     if (entry?.kind === "folder") queue.changedFolders.add(path);
@@ -121,16 +130,16 @@ export class TreeCopier {
     const identity = identityOf(found);
     // The copy may keep an earlier version of a file that cannot be copied, and that version keeps its attributes.
     if (!hasChanged && file !== undefined && tracked.unsettled.has(file)) {
-      if (this.#identities.get(path) === identity) this.#copyMode(entry, found);
+      if (this.identities.get(path) === identity) this.#copyMode(entry, found);
       return;
     }
     const names = queue.table.hardLinks.namesOf(path);
-    const linked = names.values().map((name) => this.#identities.get(name)).find((one) => one !== undefined) ??
+    const linked = names.values().map((name) => this.identities.get(name)).find((one) => one !== undefined) ??
       identity;
     if (names.size > 0 && (linked !== identity || found.nlink === 1n)) {
       queue.push({ kind: "file", path, size, mode, blockBytes, modifiedMs });
     }
-    this.#identities.set(path, identity);
+    this.identities.set(path, identity);
     if (!this.#separateDatabases.has(path)) {
       this.#linkIf(path, found, (other) => other.size === size && other.sum === sum);
     }
@@ -161,7 +170,7 @@ export class TreeCopier {
   #comparedLink(path: string, found: BigIntStats): FileEntry | undefined {
     const identity = identityOf(found);
     const name = this.#otherNames(path, found).find((one) =>
-      this.#identities.get(one) === identity && this.#hasIdentity(one, identity)
+      this.identities.get(one) === identity && this.#hasIdentity(one, identity)
     );
     return name === undefined ? undefined : this.#file(name);
   }
@@ -192,24 +201,28 @@ export class TreeCopier {
   }
 
   #rename(change: Renaming): void {
-    const identity = this.#identities.get(change.from);
+    const identity = this.identities.get(change.from);
     this.queue.push(change);
-    if (identity === undefined) this.#identities.delete(change.path);
-    else this.#identities.set(change.path, identity);
-    if (change.kind === "rename") this.#identities.delete(change.from);
+    if (identity === undefined) this.identities.delete(change.path);
+    else this.identities.set(change.path, identity);
+    if (change.kind === "rename") this.identities.delete(change.from);
   }
 
   /** Removes a path from the copy if it is excluded, or its contents if it is a tagged cache. */
-  #removeExcluded(path: string): void {
+  *#removeExcluded(path: string): Steps {
     const { filter } = this.tracked.watch;
     const entry = this.#entry(path);
     const isFolder = entry?.kind === "folder";
     if (entry === undefined) return;
     if (!filter.ignores(path, isFolder)) {
-      if (filter.isTagged(path)) { for (const child of this.queue.table.childrenOf(path)) this.#removeExcluded(child); }
+      for (const below of filter.isTagged(path) ? this.queue.table.entries.keys(`${path}/`) : []) {
+        if (parentOf(below) === path) yield* this.#removeExcluded(below);
+        yield;
+      }
       return;
     }
     if (!isNeverCopied(path, isFolder) && !touchesForeignFolder(this.queue.table, path)) {
+      if (isFolder) yield* this.queue.emptyIfLarge(path);
       this.queue.push({ kind: "remove", path });
     }
   }
@@ -223,7 +236,7 @@ export class TreeCopier {
     return {
       path,
       copied: entry !== undefined && mayHaveLeft
-        ? { identity: this.#identities.get(path), size: entry.size, modifiedNs: entry.attributes?.modifiedNs }
+        ? { identity: this.identities.get(path), size: entry.size, modifiedNs: entry.attributes?.modifiedNs }
         : undefined,
       present: found?.isFile()
         ? { identity: identityOf(found), size: Number(found.size), modifiedNs: found.mtimeNs }

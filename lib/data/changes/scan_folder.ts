@@ -4,16 +4,10 @@ import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../package/mod.ts";
 import { type Attributes, isInnerPath, parentOf, WRITE_BYTES_MAX } from "./change.ts";
-import { attributesOf, identityOf, linkTarget, namesIn, openToRead, statusOf } from "./disk_entries.ts";
-import {
-  blockBytesOf,
-  type FileEntry,
-  FileTable,
-  hashBlock,
-  PLAIN_BLOCK_BYTES,
-  type TableEntry,
-} from "./file_table.ts";
+import { attributesOf, eachNameIn, identityOf, linkTarget, openToRead, statusOf } from "./disk_entries.ts";
+import { blockBytesOf, FileTable, hashBlock, PLAIN_BLOCK_BYTES } from "./file_table.ts";
 import { isForeign } from "./foreign_folders.ts";
+import type { FileEntry, TableEntry } from "./table_entry.ts";
 
 /** Whether Cell itself created this file in a data folder. Each node creates its own. */
 export function isCellFile(absolutePath: string | Buffer, isLink: boolean): boolean {
@@ -27,7 +21,7 @@ export function isCellFile(absolutePath: string | Buffer, isLink: boolean): bool
  * looked up in their folder's listing.
  */
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
-  const table = known?.clone((entry) => isComplete(entry, known)) ?? new FileTable();
+  const table = await known?.filter((entry) => isComplete(entry, known)) ?? new FileTable();
   const device = statSync(folder, { bigint: true }).dev;
   let unlisted = table.entries.size;
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
@@ -35,8 +29,8 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
   const folders = new Map<string, Attributes>();
   /** The first name of each file that has several, by the file's identity. */
   const firstNames = new Map<string, string>();
-  for (const paths = namesIn(folder); paths.length > 0;) {
-    const path = paths.pop()!;
+  const parents = [""];
+  for (const path of pathsIn(folder, parents)) {
     const turn = step();
     if (turn !== undefined) await turn;
     const kind = table.entries.get(path)?.kind;
@@ -58,7 +52,7 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     else if (found.isDirectory()) {
       table.set({ kind: "folder", path, isForeign: isForeign(found, device) });
       folders.set(path, attributes);
-      for (const name of namesIn(absolute)) paths.push(`${path}/${name}`);
+      parents.push(path);
     }
     if (!found.isFile()) continue;
     const size = Number(found.size);
@@ -79,8 +73,18 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     }
     table.apply({ kind: "attributes", path, attributes });
   }
-  for (const [path, attributes] of folders) table.apply({ kind: "attributes", path, attributes });
+  for (const [path, attributes] of folders) {
+    table.apply({ kind: "attributes", path, attributes });
+    await step();
+  }
   return unlisted === 0 ? table : await scanFolder(folder);
+}
+
+/** Yields the paths in the subfolders `parents`, to which the caller may add. */
+function* pathsIn(folder: string, parents: string[]): Generator<string, void, void> {
+  for (let parent; (parent = parents.pop()) !== undefined;) {
+    for (const name of eachNameIn(joinPath(folder, parent))) yield joinPath(parent, name);
+  }
 }
 
 /** Whether a known entry can stay in a scan's result. Merging its log changes a database's time. */
@@ -118,9 +122,11 @@ function* compareFiles(
   skips: (entry: FileEntry) => boolean,
 ): Generator<void, string | undefined, void> {
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
-  for (const path of [...table.entries.keys()]) {
+  for (const first of table.entries.values()) {
+    const { path } = first;
     for (let offset = 0;; offset += buffer.length) {
-      const entry = table.entries.get(path);
+      // A batch may have changed the entry since the last read.
+      const entry = offset === 0 ? first : table.entries.get(path);
       if (entry?.kind !== "file" || offset > entry.size || skips(entry)) break;
       if (!orElse(() => matches(entry, offset, readAt(`${folder}/${path}`, offset, buffer)), false)) return path;
       yield;

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KeyedMutex, MINUTE, orElse, succeeds } from "../../base/mod.ts";
+import { CellError, KeyedMutex, succeeds } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture, PreparedCapture, QUIET_FILE } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import {
@@ -19,25 +19,23 @@ import { isForked } from "./forks.ts";
 import { FormerOwner } from "./former_owner.ts";
 import { type Frame, Journal } from "./journal.ts";
 import { APPLIED_FILE, JournalApplier } from "./journal_applier.ts";
+import { Preparation } from "./preparation.ts";
 import { type JournaledFiles, replayJournal } from "./replay_journal.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { SentFile } from "./sent_file.ts";
 import { isTail, newSetAsideName, overwrittenPaths, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, removeCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
-/** How long a follower keeps its preparation for a takeover that does not come. */
-const PREPARED_MS = 2 * MINUTE;
-
 /** The open files and in-memory state of a copy that receives changes from the data's owner (a follower). */
 interface Loaded extends JournaledFiles {
   readonly table: FileTable;
   readonly check: DamageCheck;
+  readonly preparation: Preparation;
   position: Position | undefined;
   /** Whether the follower accepts batches, which it does once `follow` has given the owner its id and table. */
   hasSession: boolean;
   /** Set while a batch of several pieces arrives. */
   room?: BatchRoom | undefined;
-  prepared?: PreparedCapture | undefined;
 }
 
 /** This node's copy of a service's data, stored in a local folder. */
@@ -45,7 +43,6 @@ export class FolderCopy implements CopyDisk {
   readonly sent: SentFile;
   #stored: StoredCopy | undefined;
   #loaded: Loaded | undefined;
-  #preparedTimer: Timer | undefined;
   readonly #formerOwner: FormerOwner;
   readonly #mutex = new KeyedMutex();
   #operation: Promise<void> | undefined;
@@ -83,8 +80,8 @@ export class FolderCopy implements CopyDisk {
     return succeeds(assertAnswers) ? idIn(folder) === this.#stored.id : isStalled();
   }
 
-  replicatedChecksum(table: FileTable): string {
-    return replicatedPart(this.options.folder, table, this.storedExclude).checksum;
+  async replicatedChecksum(table: FileTable): Promise<string> {
+    return (await replicatedPart(this.options.folder, table, this.storedExclude)).checksum;
   }
 
   position(): Promise<Position | undefined> {
@@ -135,7 +132,7 @@ export class FolderCopy implements CopyDisk {
       const isBehind = !isKept && before?.role === "follower" && !isSameHistory &&
         await this.#isBehindTakeover(state.history);
       const differs = !isKept && !isBehind && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
-        setAsideUnless !== (isSameHistory ? this.replicatedChecksum(table) : table.checksum);
+        setAsideUnless !== (isSameHistory ? await this.replicatedChecksum(table) : table.checksum);
       const isLost = differs && isSameHistory && lostWrites === "proven";
       if (isLost) await this.#keepLostWrites(table);
       const kind = isSameHistory && lostWrites === "none" ? "tail" : "diverged";
@@ -181,7 +178,8 @@ export class FolderCopy implements CopyDisk {
         if (frame.position === undefined) await new Promise(setImmediate);
       }
       if (position === undefined) return;
-      for (const one of [loaded.writer, loaded.check]) one.endBatch();
+      loaded.writer.endBatch();
+      await loaded.check.endBatch();
       if (!loaded.table.matches(position.checksum)) {
         throw new CellError("DATA_LOSS", "its copy differs from the owner's");
       }
@@ -189,6 +187,7 @@ export class FolderCopy implements CopyDisk {
       if (isFirst || loaded.journal.isFull || this.#stored!.setAsideIn !== undefined) {
         await this.#checkpoint(loaded, isFirst);
       }
+      loaded.preparation.onBatch();
     });
   }
 
@@ -207,7 +206,7 @@ export class FolderCopy implements CopyDisk {
 
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }> {
     return this.#exclusively(async () => {
-      using prepared = takePrepared(await this.#load());
+      using prepared = (await this.#load())?.preparation.take();
       const known = await this.#endFollowing();
       if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
       const { folder, exclude } = this.options;
@@ -215,7 +214,7 @@ export class FolderCopy implements CopyDisk {
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
       if (known === undefined) return { checksum: "", capture: openCapture(folder, { ...this.options, onChange }) };
       using begun = prepared ?? new PreparedCapture(folder, known, this.options);
-      return { checksum: this.replicatedChecksum(known), capture: await begun.open(onChange) };
+      return await begun.open(onChange);
     });
   }
 
@@ -279,7 +278,7 @@ export class FolderCopy implements CopyDisk {
     const { role, history, epoch } = this.#stored!;
     const position = role === "follower"
       ? this.#loaded?.position
-      : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: this.replicatedChecksum(table) };
+      : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: await this.replicatedChecksum(table) };
     if (position === undefined || role === "detached" || table.entries.size === 0) return false;
     if (!(isForked({ ...position, history }, await this.options.takeovers()) ?? isAssumed)) return false;
     await this.#keepWhole(table, "a takeover has left out");
@@ -296,12 +295,7 @@ export class FolderCopy implements CopyDisk {
 
   async #prepare(loaded: Loaded): Promise<void> {
     if (this.#loaded !== loaded) return;
-    clearTimeout(this.#preparedTimer);
-    takePrepared(loaded)?.[Symbol.dispose]();
-    // `own` tries again, and reports the error.
-    loaded.prepared = orElse(() => new PreparedCapture(this.options.folder, loaded.table, this.options), undefined);
-    await Promise.all([loaded.prepared?.list(), this.#exclusively(() => this.#loaded?.writer.sync())]);
-    this.#preparedTimer = setTimeout(() => takePrepared(this.#loaded)?.[Symbol.dispose](), PREPARED_MS).unref();
+    await Promise.all([loaded.preparation.beforeTakeover(), this.#exclusively(() => this.#loaded?.writer.sync())]);
   }
 
   #forget(): void {
@@ -361,14 +355,15 @@ export class FolderCopy implements CopyDisk {
       for (const one of [journal, opened.applier]) one.restart(this.#stored.journalSalt!);
     }
     // A copy without a position was filled without the journal, so its next checkpoint has to sync all files.
-    if (isDamaged || position === undefined) writer.markUnsynced(table.entries.values());
+    if (isDamaged || position === undefined) await writer.markUnsynced(table.entries.values());
     files.move();
     return this.#setLoaded(opened, table, isDamaged ? undefined : position);
   }
 
   #setLoaded(files: JournaledFiles, table: FileTable, position: Position | undefined): Loaded {
     const check = new DamageCheck(this.options.folder, table);
-    return this.#loaded = { ...files, table, check, position, hasSession: false };
+    const preparation = new Preparation(this.options, table);
+    return this.#loaded = { ...files, table, check, preparation, position, hasSession: false };
   }
 
   #openFiles(): JournaledFiles {
@@ -380,7 +375,7 @@ export class FolderCopy implements CopyDisk {
   }
 
   #unload(): void {
-    using _prepared = takePrepared(this.#loaded);
+    using _preparation = this.#loaded?.preparation;
     using _journal = this.#loaded?.journal;
     using _writer = this.#loaded?.writer;
     this.#loaded = undefined;
@@ -435,12 +430,6 @@ export class FolderCopy implements CopyDisk {
     writeCopyState(this.options.metaFolder, this.options.folder, stored);
     this.#stored = stored;
   }
-}
-
-function takePrepared(loaded: Loaded | undefined): PreparedCapture | undefined {
-  const prepared = loaded?.prepared;
-  delete loaded?.prepared;
-  return prepared;
 }
 
 function newSalt(): number {
