@@ -119,7 +119,8 @@ export class WriteWatch implements Disposable {
   }
 
   #stat(path: string): Stats | undefined {
-    return orElse(() => lstatSync(systemPath(`${this.folder}/${path}`)), undefined);
+    // Each commit deletes its rollback journal, and an exception costs more than the call.
+    return orElse(() => lstatSync(systemPath(`${this.folder}/${path}`), { throwIfNoEntry: false }), undefined);
   }
 
   #open(path: string): OpenFolder {
