@@ -74,6 +74,12 @@ async function rates(
     }),
     compare({ ours: got.normal, reference: got.alone }, { ...about, target: { ratioMin: 1 } }),
     compare({ ours: got.defaults, reference: got.alone }, { ...about, metric: "64 callers, defaults" }),
+    compare({ ours: got.defaults, reference: got.normal }, {
+      ...about,
+      metric: "64 callers, defaults",
+      reference: "NORMAL",
+      target: { ratioMin: 0.5 },
+    }),
   ];
 }
 

@@ -9,6 +9,7 @@ import { MANY_FILES_CASES } from "./many_files.ts";
 import { newCopy, outages } from "./moves.ts";
 import { nodeAtRest } from "./node_at_rest.ts";
 import { POSTGRES_CASES } from "./postgres.ts";
+import { programs } from "./programs.ts";
 import { upload } from "./upload.ts";
 import { WORKFLOW_CASES } from "./workflows.ts";
 
@@ -16,6 +17,7 @@ export const DATA_CASES: readonly Case[] = process.platform === "linux"
   ? [
     calls,
     defaultPragmas,
+    programs,
     outages,
     ...FAILOVER_CASES,
     ...MANY_FILES_CASES,
