@@ -4,6 +4,7 @@
  *     changes/      changes of files as values: their encoding, their checksums, and how they are applied to a folder
  *     watch/        tells a worker synchronously whether its program has written
  *     intercept/    records the ranges that a database server writes, and delays its syncs
+ *     deferral/     puts off the syncs of a busy service's commits while two followers have them
  *     capture/      finds the changes that a running program makes to its databases and files
  *     gate/         holds a worker's output back until the copies have its writes
  *     replication/  decides which node owns the data, and when a write is confirmed; it has no I/O of its own

@@ -103,7 +103,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const untilAllowed = async (
     species: string,
     data: DataSettings | undefined,
-    mayBlock: boolean,
+    runsOwnCode: boolean,
   ): Promise<InstalledGate | undefined> => {
     if (data !== undefined && fence === undefined) {
       throw new CellError(
@@ -118,7 +118,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const hasLease = await enforceLease({
       service: worker.service,
       fence: Number(fence),
-      mayBlock,
+      mayBlock: runsOwnCode,
       isEnding: signals.isDraining,
       note: noteNow,
       onLastChance: () => lease.abort(),
@@ -130,6 +130,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       fence: Number(fence),
       exclude: data.exclude,
       hasOpenFiles: data.openFiles,
+      runsOwnCode,
       trustsFsync: data.trustFsync,
       launcher: options.interceptCommand,
       hasLease,
@@ -157,8 +158,12 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
  */
 interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
-  /** For `mayBlock`, see `EnforceLeaseOptions`. */
-  untilAllowed(species: string, data: DataSettings | undefined, mayBlock: boolean): Promise<InstalledGate | undefined>;
+  /** For `runsOwnCode`, see `GateOptions`. */
+  untilAllowed(
+    species: string,
+    data: DataSettings | undefined,
+    runsOwnCode: boolean,
+  ): Promise<InstalledGate | undefined>;
   /** Aborts when the worker's lease is about to expire. */
   readonly leaseEnding: AbortSignal;
 }

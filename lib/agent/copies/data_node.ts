@@ -19,6 +19,7 @@ import {
   isServiceName,
   isUnrestored,
   PermitFile,
+  SyncPermit,
   UNRESTORED_FILE,
   watchFolder,
 } from "../../host/home/mod.ts";
@@ -307,6 +308,7 @@ export class DataNode implements DataApi {
       ...this.ownership.surroundingsOf(service),
       clock: CLOCK,
       store: this.#records.of(service),
+      syncPermit: new SyncPermit(service),
       peer: (node) => this.peers.of(service, node),
       isRunning: () =>
         supervisor.core.instancesOf(service).some(({ pid }) => pid !== undefined) ||

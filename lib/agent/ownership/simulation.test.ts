@@ -6,7 +6,7 @@ import { LAPTOP_LABEL } from "../../fleet/core/mod.ts";
 import { CURRENT } from "../../fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../fleet/exactly_one/lease_renewer.ts";
 import { Platter } from "../../data/replication/testing/simulated_disk.ts";
-import { storm } from "./testing/fault_storm.ts";
+import { busyStorm, storm } from "./testing/fault_storm.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";
@@ -20,6 +20,10 @@ function withTwoCopies(): { world: World; owner: SimulatedNode; follower: Simula
 test("in a storm of faults no answered write is lost, two owners never answer, and the service returns", () => {
   const count = seedCount(1, 100, 1000);
   forEachSeed({ file: import.meta.path, test: "in a storm", count, regressions: [143, 166, 300, 639, 653] }, storm);
+}, SOAK_LIMIT_MS);
+
+test("while a busy worker puts off its syncs, no torn copy counts or owns the data", () => {
+  forEachSeed({ file: import.meta.path, test: "while a busy worker", count: seedCount(1, 50, 1000) }, busyStorm);
 }, SOAK_LIMIT_MS);
 
 test("a worker outlives a restart of its agent, and a move does not wait for the lease to expire", () => {

@@ -120,6 +120,15 @@ test.each([1, 2, 3])("after a power cut the journal repairs files of any earlier
   expect(readdirSync(root).sort()).toEqual(["data", "meta", "synced"]);
 });
 
+test("a torn owner has no position as a follower, and keeps its mark until it has a whole batch", async () => {
+  await opened().save({ ...FOLLOWER, role: "owner", mayBeTorn: true });
+  writeFileSync(join(folder, "rows"), "torn");
+  await (await following()).receive(encodeChanges(file("rows", "half")), undefined);
+  expect([await opened().position(), opened().state!.mayBeTorn]).toEqual([undefined, true]);
+  await commit(await following(), file("rows", "whole"));
+  expect([(await opened().position())?.counter, opened().state!.mayBeTorn]).toEqual([1, undefined]);
+});
+
 test("a restart does not repeat a rename onto a later file of the same name", async () => {
   const copy = await following();
   await commit(copy, file("log", "first"));

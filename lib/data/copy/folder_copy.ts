@@ -144,13 +144,14 @@ export class FolderCopy implements CopyDisk {
       if (scanned === undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
       else {
         await this.#formerOwner.makeDurable(scanned, before);
-        // Existing files must stay consistent until the first batch is complete. Only an empty folder is filled without
-        // the journal.
+        // Existing files must stay consistent until the first batch is complete. Only an empty or torn folder is filled
+        // without the journal.
         const hasFiles = table.entries.size > 0 || before?.id === state.id;
-        const position = hasFiles
+        const { mayBeTorn } = before ?? {};
+        const position = hasFiles && !mayBeTorn
           ? { epoch: before?.epoch ?? 0, counter: before ? counterOfOwner(before) : 0, checksum: table.checksum }
           : undefined;
-        this.#write({ ...state, position, journalSalt: newSalt(), setAsideIn });
+        this.#write({ ...state, position, journalSalt: newSalt(), setAsideIn, mayBeTorn });
         this.#setLoaded(this.#openFiles(), table, position);
       }
       this.#loaded!.journal.dropUnfinished();
@@ -222,7 +223,7 @@ export class FolderCopy implements CopyDisk {
   release(table: FileTable | undefined): Promise<void> {
     return this.#exclusively(async () => {
       await foldLogs(this.options.folder);
-      this.#write({ ...this.#stored!, role: "released" });
+      this.#write({ ...this.#stored!, role: "released", mayBeTorn: undefined });
       this.#formerOwner.remember(table);
     });
   }
@@ -418,7 +419,7 @@ export class FolderCopy implements CopyDisk {
     const { metaFolder, log } = this.options;
     const { setAsideIn } = this.#stored!;
     await writer.sync();
-    this.#write({ ...this.#stored!, position, journalSalt: newSalt(), setAsideIn: undefined });
+    this.#write({ ...this.#stored!, position, journalSalt: newSalt(), setAsideIn: undefined, mayBeTorn: undefined });
     for (const one of [journal, applier]) one.restart(this.#stored!.journalSalt!);
     if (isFirst) log("this node has a copy of its data");
     if (setAsideIn !== undefined && existsSync(join(metaFolder, setAsideIn))) {

@@ -5,6 +5,7 @@ import { setOutputHold } from "../../rpc/mod.ts";
 import type { EventParty, PublishOutcome, WriteCoverage } from "../../service/agent_api/mod.ts";
 import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
 import { sendEventsThrough } from "../../service/publishing/mod.ts";
+import { SyncDeferrer } from "../deferral/mod.ts";
 import type { Interceptor } from "../intercept/mod.ts";
 import { MappingWatch, WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
@@ -30,6 +31,8 @@ export interface GateOptions extends InterceptWorkerOptions {
   readonly exclude: readonly string[];
   /** See `DataSettings.openFiles`. The program is intercepted only if this machine can. */
   readonly hasOpenFiles: boolean;
+  /** Whether the service's code runs in this process, and not in a program that it starts. */
+  readonly runsOwnCode: boolean;
 }
 
 /** The result of `installGate`. */
@@ -45,7 +48,7 @@ export interface InstalledGate {
  * any service code runs.
  */
 export async function installGate(options: GateOptions): Promise<InstalledGate> {
-  const { service, fence, exclude, hasOpenFiles, hasLease, log } = options;
+  const { service, fence, exclude, hasOpenFiles, runsOwnCode, hasLease, log } = options;
   const isIntercepted = hasOpenFiles && await canIntercept(options);
   if (hasOpenFiles && !isIntercepted) {
     log("warn: this machine cannot intercept writes, so a file that changes in place is read whole before each answer");
@@ -54,7 +57,10 @@ export async function installGate(options: GateOptions): Promise<InstalledGate> 
   const watch = new WriteWatch(folder, exclude, isIntercepted);
   // The interceptor learns of each mapping, so answers need not look at all processes.
   const mappings = isIntercepted ? undefined : new MappingWatch();
-  const { gate, journals } = await install({ service, fence, folder }, { watch, mappings }, hasLease, log);
+  const deferrer = runsOwnCode && !isIntercepted
+    ? new SyncDeferrer({ service, folder, exclude, log, exit: () => process.exit(1) })
+    : undefined;
+  const { gate, journals } = await install({ service, fence, folder }, { watch, mappings, deferrer }, hasLease, log);
   for (const journal of journals) journal.resume();
   const drain = async (): Promise<void> => {
     await gate.released();
@@ -73,9 +79,16 @@ export async function installThreadGate(owner: DataOwner): Promise<void> {
   await install(owner, {}, () => true, console.error);
 }
 
+/** The parts that the gate of an additional thread lacks. */
+interface MainThreadParts {
+  readonly watch?: WriteWatch;
+  readonly mappings?: MappingWatch | undefined;
+  readonly deferrer?: SyncDeferrer | undefined;
+}
+
 async function install(
   owner: DataOwner,
-  { watch, mappings }: { readonly watch?: WriteWatch; readonly mappings?: MappingWatch | undefined },
+  { watch, mappings, deferrer }: MainThreadParts,
   hasLease: () => boolean,
   log: (line: string) => void,
 ): Promise<{ gate: OutputGate; journals: [EventJournal, DelayedJournal] }> {
@@ -99,6 +112,7 @@ async function install(
     hasLease,
     isSoleCopy,
     sync: async () => {
+      if (watch !== undefined) void deferrer?.onRound(watch.takeJournalCommits());
       const onSynced = watch?.unsynced.beginSync();
       const coverage = await confirmer.sync();
       onSynced?.();

@@ -17,6 +17,7 @@ import {
   resumed,
   type StoredRecord,
   takenOver,
+  TORN_PROBLEM,
   withFailover,
 } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
@@ -85,16 +86,24 @@ export function ownerState({ disk }: ReplicaPorts, { record, revision }: Claim, 
     role: "owner",
     isForced: revision === undefined,
     isIrreplaceable: isIrreplaceable(record),
+    mayBeTorn: disk.state?.mayBeTorn,
     reservation: before && { ...before, record },
   };
 }
 
 /**
  * Makes this node's files the service's authoritative data, whatever their state, for `cell data takeover`. `known` has
- * the highest epoch and fencing token of all copies; the new ones exceed them.
+ * the highest epoch and fencing token of all copies; the new ones exceed them. Throws FAILED_PRECONDITION if the files
+ * may be torn.
  */
 export async function force(ports: ReplicaPorts, known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
   const { disk, randomId } = ports;
+  if (disk.isIntact() && disk.state!.mayBeTorn) {
+    const advice = "Start another node that has a copy, and choose it with --from. If all of them are lost, " +
+      "move this node's data folder away and take over. Then restore a backup, " +
+      "or push that folder if PRAGMA integrity_check finds its databases sound";
+    throw new CellError("FAILED_PRECONDITION", `this copy cannot take over: ${TORN_PROBLEM}. ${advice}`);
+  }
   const epoch = firstEpoch(ports, known.epoch);
   const fence = Math.max(known.fence, disk.state?.fence ?? 0) + 1;
   // Choose a new data id if the data folder was deleted or replaced, so that its files are not mistaken for the data in

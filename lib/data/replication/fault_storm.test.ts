@@ -60,6 +60,7 @@ async function storm(seed: number, mistake?: typeof MISTAKES[number]): Promise<W
   if (random.withProbability(0.25)) world.settings.minCopies = 1;
   for (let round = 0; round < 25; round++) {
     await world.run(random.integer(0, random.pick([300, 3 * SECOND, 20 * SECOND])));
+    world.isBusy = (seed + round) % 4 > 0;
     const name = random.pick(Object.keys(FAULTS));
     const node = random.pick([...world.nodes, world.owner ?? world.nodes[0]!]);
     world.note(`${name} at ${node.id}`);

@@ -49,7 +49,7 @@
  * **Invariants.**
  * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other
  *   copies, which skips its own disk sync. So after a crash it does not resume as the owner, and catches up as a
- *   follower.
+ *   follower. Only such an owner lets its program put off syncs (`sync_deferral.ts`).
  * - A batch that lacks an unprotected file is completed only while the record forbids a failover. That mark stays until
  *   all followers have the file (`unprotected_mark.ts`). The worker learns of the file, and fails its calls.
  * - A copy accepts no batch of an epoch below the highest that it has seen.

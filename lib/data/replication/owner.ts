@@ -13,6 +13,7 @@ import { withLog } from "./recorded_spans.ts";
 import { ReservationWriter } from "./reservation_writer.ts";
 import { BatchCounters } from "./sent_log.ts";
 import { SilentCopies } from "./silent_copies.ts";
+import { SyncDeferral } from "./sync_deferral.ts";
 import { UnprotectedMark } from "./unprotected_mark.ts";
 
 const REVIEW_MS = 500 * MS;
@@ -63,6 +64,9 @@ export class Owner implements LinkOwner {
   readonly #progressed = new Notifier();
   readonly #woken = new Notifier();
   readonly #mark: UnprotectedMark;
+  readonly #deferral: SyncDeferral;
+  /** The value of `ticket` at the last review. */
+  #reviewedTicket = 0;
 
   /** The disk must already have the state of `ownerState`. For `startChecksum`, see `SessionHeader`. */
   constructor(
@@ -85,6 +89,7 @@ export class Owner implements LinkOwner {
     this.#possible = [record];
     this.#progressDueAtMs = ports.clock.steadyMs() + PROGRESS_MS;
     this.#mark = new UnprotectedMark(capture, record.hasUnprotected, () => this.nextTicket());
+    this.#deferral = new SyncDeferral(ports, capture);
     void this.#run();
   }
 
@@ -170,6 +175,7 @@ export class Owner implements LinkOwner {
   /** Stops confirming writes. Returns the folder's block hashes if some follower is fully up to date. */
   close(): FileTable | undefined {
     this.#isClosed = true;
+    this.#deferral.close();
     this.#woken.notify();
     for (const waiter of this.#waiters.splice(0)) waiter.reject(notOwner());
     const table = this.links.values().find((link) => link.table)?.table?.clone();
@@ -363,9 +369,21 @@ export class Owner implements LinkOwner {
       progress: reserves ? undefined : await this.#nextProgress(),
       sent: isTurn ? this.#nextSent() : record.sent,
     };
+    await this.#reviewDeferral(next);
+    // After a power cut, such a record would count on a torn disk.
+    if (ports.disk.state?.mayBeTorn && needsOwnSync(next)) return;
     if (!this.isSuperseded && (this.#possible.length > 1 || !isSame(next, record))) await this.#change(next);
     const isRecorded = this.#possible.length === 1 && isReserved(this.record);
     if (reserves && isRecorded && !this.#isClosed) await this.#reservation.save(this.record, isAlone);
+  }
+
+  /** Lets the worker put off its syncs only while no record needs this disk, now or after the change to `next`. */
+  async #reviewDeferral(next: OwnerRecord): Promise<void> {
+    // Only a worker that writes asks, so an idle owner need not look.
+    if (this.#reviewedTicket === this.ticket && !this.ports.disk.state?.mayBeTorn) return;
+    this.#reviewedTicket = this.ticket;
+    const followers = [...this.links.values()].filter(({ id = "", lagMs }) => this.isInSync(id) && lagMs < SLOW_MS);
+    await this.#deferral.review(followers.length >= 2 && ![...this.#possible, next].some(needsOwnSync));
   }
 
   /** Removes the reservation from the disk once this node has the lease. Returns whether it is gone. */

@@ -5,6 +5,8 @@ import { dataPolicy, type PolicyKeys } from "../../package/data_policy/mod.ts";
 export const NO_STORE = "";
 /** Why a copy from an older image of the disk may not own the data. */
 export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
+/** Why a copy that has crashed with `CopyState.mayBeTorn` may not own the data. */
+export const TORN_PROBLEM = "it has crashed while only the other copies were synced, so its databases may be damaged";
 /**
  * The record keeps this many failovers. They share one disk block with the spans of `recorded_spans.ts`. A copy that
  * returns after more failovers does not learn that an earlier one was unconfirmed.
@@ -137,6 +139,8 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
   readonly progress?: OwnerRecord["progress"];
   /** Whether the copy was found to come from an older image of the disk. */
   readonly isReset?: boolean;
+  /** Whether the program's syncs may have been put off, so that a power cut can damage its databases (`deferral/mod.ts`). */
+  readonly mayBeTorn?: true | undefined;
   /** Read it with `reservationOf`. Cell 0.2.0 drops it when it owns or follows. */
   readonly reservation?: Reservation | undefined;
 }
@@ -213,6 +217,8 @@ export function whyNoOwner(
   hasCrashed: boolean,
 ): string | undefined {
   if (state?.isReset) return RESET_PROBLEM;
+  // The record below would say so too, unless the store has gone back to an image.
+  if (hasCrashed && state?.mayBeTorn) return TORN_PROBLEM;
   if (record === undefined || record.phase === "detached") {
     return state === undefined || state.role === "detached"
       ? undefined

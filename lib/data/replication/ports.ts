@@ -116,10 +116,18 @@ export interface CopyDisk {
    * unless the copy was a follower. Throws if the copy is damaged.
    */
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }>;
-  /** Ends the ownership after the files were synced. `table` describes the files, if known. */
+  /** Ends the ownership after the files were synced, so they are not torn. `table` describes the files, if known. */
   release(table: FileTable | undefined): Promise<void>;
   /** Removes this node's copy of the data. With `keepsFiles`, the files are saved in a separate folder. */
   discard(keepsFiles: boolean): Promise<void>;
+}
+
+/** The agent's side of `SyncPermit`. */
+export interface DeferralPermit {
+  readonly isAsked: boolean;
+  grant(): void;
+  revoke(): void;
+  assertRevoked(): void;
 }
 
 /** The dependencies of a `Replica`. */
@@ -127,6 +135,7 @@ export interface ReplicaPorts extends ReplicaSurroundings {
   readonly clock: Clock;
   readonly store: RecordStore;
   readonly disk: CopyDisk;
+  readonly syncPermit: DeferralPermit;
   peer(node: string): CopyPeer;
   /** Returns the service's `[cell.data]` settings, or undefined while no release on this node has them. */
   settings(): PolicyKeys | undefined;

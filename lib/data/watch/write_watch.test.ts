@@ -18,6 +18,18 @@ describe.skipIf(process.platform !== "linux")("WriteWatch", () => {
   beforeEach(() => void (folder = fs.mkdtempSync(join(tmpdir(), "cell-watch-"))));
   afterEach(() => fs.rmSync(folder, { recursive: true }));
 
+  test("it counts the commits with a rollback journal, and the size of their databases", () => {
+    using watch = new WriteWatch(folder, ["*.tmp"]);
+    watch.unsynced.beginSync()();
+    for (const name of ["rows.db", "rows.tmp"]) {
+      using database = new Database(at(name));
+      database.run("PRAGMA synchronous = OFF; CREATE TABLE rows (value); INSERT INTO rows VALUES (1)");
+    }
+    watch.hasChanged();
+    expect(watch.takeJournalCommits()).toEqual({ commits: 2, databaseBytes: fs.statSync(at("rows.db")).size });
+    expect(watch.takeJournalCommits().commits).toBe(0);
+  });
+
   test("each change counts once, also in new and renamed folders", () => {
     using watch = new WriteWatch(folder, []);
     let fd = 0;

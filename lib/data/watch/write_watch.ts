@@ -1,5 +1,5 @@
 import { constants, lstatSync, openSync, type Stats } from "node:fs";
-import { orElse, SECOND, setBounded } from "../../base/mod.ts";
+import { orElse, SECOND, setBounded, sum } from "../../base/mod.ts";
 import { folderOf, IN, systemPath } from "../../host/sys/file_events/mod.ts";
 import { FolderWatch, FOUND, type OpenFolder } from "./folder_watch.ts";
 import { MappedWriteWatch } from "./mapped_write_watch.ts";
@@ -25,6 +25,7 @@ export class WriteWatch implements Disposable {
   readonly #began = { wallMs: Date.now(), monotonicMs: performance.now() };
   #hasChanged = false;
   #renames = 0;
+  #journalCommits = 0;
   #retryAtMs = 0;
 
   /** `exclude` has patterns as in .gitignore. The interceptor of a program that `hasOpenFiles` reports its mappings. */
@@ -33,6 +34,7 @@ export class WriteWatch implements Disposable {
     this.#mappedWrites = hasOpenFiles ? undefined : new MappedWriteWatch(folder, (path) => filter.ignores(path, false));
     const onEvent = (path: string, mask: number): void => {
       if (mask & (RENAME | IN.OVERFLOW)) this.#renames++;
+      if (mask & IN.CLOSE_WRITE && path.endsWith("-journal")) this.#journalCommits++;
       if (mask & NAME_CHANGE) this.unsynced.add(folderOf(path));
       if (!this.#counts(path, mask)) {
         // A log in a new folder may have been written before the folder was watched.
@@ -68,6 +70,18 @@ export class WriteWatch implements Disposable {
   countRenames(): number {
     this.#readEvents();
     return this.#renames;
+  }
+
+  /**
+   * Returns how many transactions with a rollback journal the other methods have noticed since the last call, and the
+   * size of the unsynced databases that have had such a journal. It counts none if their paths are not known.
+   */
+  takeJournalCommits(): { commits: number; databaseBytes: number } {
+    const commits = this.#journalCommits;
+    this.#journalCommits = 0;
+    const journals = commits === 0 ? undefined : this.unsynced.list()?.filter((path) => path.endsWith("-journal"));
+    if (journals === undefined) return { commits: 0, databaseBytes: 0 };
+    return { commits, databaseBytes: sum(journals.map((path) => this.#stat(databaseOf(path) ?? path)?.size ?? 0)) };
   }
 
   [Symbol.dispose](): void {

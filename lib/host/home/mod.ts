@@ -113,6 +113,7 @@ export { withSetting } from "./node_config/insert_setting.ts";
 export { nodeFileText, type NodeSettings, parseNodeFile, readNodeFile } from "./node_config/node_file.ts";
 export { readNodeWeight } from "./node_config/node_weight.ts";
 export { ENDLESS_MS, NO_LEASE, type Permit, PermitFile } from "./singleton_permit_file.ts";
+export { SYNC_PERMIT_MS, SyncPermit } from "./sync_permit.ts";
 export { markProcess } from "./service_names/process_instance_marker.ts";
 export { systemHomes } from "./system_agent_homes.ts";
 export { LocklessOwners } from "./service_names/lockless_owner_lookup.ts";

@@ -18,6 +18,8 @@ const MARK = { offset: FIELDS_BYTES + CHECKSUM_BYTES, bytes: 12, version: 1 } as
 const SHORT_LEASE = { offset: MARK.offset + MARK.bytes, bytes: 24, version: 1 } as const;
 const FILE_BYTES = SHORT_LEASE.offset + SHORT_LEASE.bytes;
 
+/** The indexes of the registers of `SyncPermit`. They follow those of `PermitFile`. */
+export const SYNC_REGISTERS = { request: 3, grant: 4 } as const;
 /** The `Permit.lease` of an exempt worker whose node has no lease. No real lease has this id. */
 export const NO_LEASE = 0;
 /** The `untilMs` of a permit that needs no renewal, because no other node may take over. */
@@ -65,13 +67,13 @@ export class PermitFile {
 
   /** Opens the file of a service, and makes it if there is none. */
   static create(service: string): PermitFile {
-    const path = pathOf(service);
+    const path = permitPath(service);
     return new PermitFile(path, openSync(path, constants.O_RDWR | constants.O_CREAT, FILE_MODE));
   }
 
   /** Opens a service's permit file; undefined if there is none. A sandboxed worker can only read and lock it. */
   static open(service: string): PermitFile | undefined {
-    const path = pathOf(service);
+    const path = permitPath(service);
     return tolerating(["ENOENT"], () => new PermitFile(path, openSync(path, ownFolder() === undefined ? "r+" : "r")));
   }
 
@@ -233,6 +235,7 @@ function markOf(fence: number): Uint8Array {
   return new ByteWriter().uint32(MARK.version).uint53(fence).finish();
 }
 
-function pathOf(service: string): string {
+/** Returns the path of a service's `PermitFile`. */
+export function permitPath(service: string): string {
   return join(runDirectory(), `${service}${SUFFIX}`);
 }

@@ -1,6 +1,7 @@
 /** Each fault hits one machine, which may own services or follow them. It ends when the machine is back. */
 import { closeSync, fsyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
+import type { CopyState } from "../../../lib/data/replication/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { until } from "../../harness/mod.ts";
 import type { Clients } from "./clients.ts";
@@ -52,6 +53,24 @@ export async function freeze({ stage, clients }: Scene, machine: Machine): Promi
 export async function partition({ stage, clients }: Scene, machine: Machine): Promise<void> {
   using _cut = stage.isolate(machine);
   await clients.untilAnswered(othersThan(machine));
+}
+
+/** Keeps the service without pragmas so busy that its owner `machine` puts off its syncs, until the result is disposed of. */
+export async function putOffSyncs({ stage }: Scene, machine: Machine): Promise<AsyncDisposable> {
+  const statement = "REPLACE INTO registers VALUES (-1, random());".repeat(30);
+  const state = (): Promise<CopyState> => Bun.file(join(stage.node(machine).home, "copies/plain/state.json")).json();
+  let markedCalls = 0;
+  let isOver = false;
+  const load = (async () => {
+    // The load ends with the machine.
+    while (!isOver) {
+      await stage.call(machine, "plain", "maintain", { statement });
+      markedCalls = (await state()).mayBeTorn ? markedCalls + 1 : 0;
+    }
+  })().catch(() => {});
+  // The worker needs some rounds to start its thread.
+  await until(() => markedCalls >= 10, `${machine} to put off its syncs`);
+  return { [Symbol.asyncDispose]: () => (isOver = true, load) };
 }
 
 /** Cuts the power until the others have gone on. */

@@ -42,8 +42,9 @@ inSoak("a move to a full disk says why it waits, and completes when there is roo
   await until(async () => (await copies())[0]?.node === "bob", "bob to own the data");
 });
 
-test("all machines lose their power, and the owner comes back last", async (scene) => {
+test("all machines lose their power while syncs are put off, and the owner comes back last", async (scene) => {
   await scene.stage.moveTo("ann");
+  await using _load = await faults.putOffSyncs(scene, "ann");
   await faults.cutAllPower(scene, "ann");
 });
 

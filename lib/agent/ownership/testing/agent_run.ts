@@ -157,6 +157,7 @@ export class AgentRun {
         const copies = this.ownership.recoveryCopies(SERVICE);
         return copies === undefined ? undefined : { copies };
       },
+      syncPermit: node.syncPermit,
       isDiskFull: () => false,
       isRunning: () => node.worker !== undefined,
       onOwner: () => () => this.#pause(),

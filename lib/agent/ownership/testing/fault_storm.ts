@@ -152,6 +152,15 @@ export function shortLeaseStorm(seed: number): void {
   runStorm(world, random, { ...COMMANDS, ...SHORT_LEASE_COMMANDS, ...random.pick(NEW_HISTORIES) });
 }
 
+/** Like `storm`, with a worker that puts off its syncs whenever it may. */
+export function busyStorm(seed: number): void {
+  const random = new Random(seed);
+  const nodes = random.pick([...CLUSTERS, ...STAY_UP_CLUSTERS].filter(({ length }) => length > 2));
+  const settings = { copies: 3, stayUp: random.withProbability(0.5) };
+  const world = Object.assign(new World({ seed, nodes, settings }), { isBusy: true, writeShare: 0.8 });
+  runStorm(world, random, { ...COMMANDS, ...random.pick(NEW_HISTORIES) });
+}
+
 function runStorm(world: World, random: Random, commands: Record<string, Event>): void {
   for (let round = 0; round < ROUNDS; round++) {
     const node = (random.withProbability(0.6) ? world.serving : undefined) ?? random.pick(world.nodes);

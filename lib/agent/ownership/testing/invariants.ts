@@ -1,3 +1,4 @@
+import { isSafeFromTearing } from "../../../data/replication/testing/simulated_sync_permit.ts";
 import { ENDLESS_MS } from "../../../host/home/mod.ts";
 import type { SimulatedWorker } from "./simulated_worker.ts";
 import type { World } from "./world.ts";
@@ -71,6 +72,7 @@ export class Invariants {
 
   /** Checks the followers that Cell 0.2.0 would let take over, without waiting for the fault that would make one do so. */
   checkCandidates({ nodes, store: { stored: { record } } }: World): void {
+    for (const { name, platter } of nodes) this.check(isSafeFromTearing(platter, record), `${name} can be torn`);
     if (record === undefined || (record.hasUnprotected && record.phase === "owned")) return;
     const { written, last } = this.#history(record.history);
     const isEndless = last?.process.isAlive && last.untilMs === ENDLESS_MS;

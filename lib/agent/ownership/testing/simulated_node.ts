@@ -3,6 +3,7 @@ import type { SimulatedAgent } from "../../../fleet/core/testing/simulated_agent
 import type { PermitSlot } from "../../../fleet/exactly_one/lease_renewer.ts";
 import { MachineLease } from "../../../fleet/exactly_one/machine_lease.ts";
 import { Platter } from "../../../data/replication/testing/simulated_disk.ts";
+import { SimulatedSyncPermit } from "../../../data/replication/testing/simulated_sync_permit.ts";
 import type { Permit } from "../../../host/home/mod.ts";
 import { AgentRun } from "./agent_run.ts";
 import type { Deployed } from "./simulated_supervisor.ts";
@@ -14,6 +15,7 @@ export class SimulatedNode implements PermitSlot {
   readonly name: string;
   readonly clock: SimulatedClock;
   readonly platter = new Platter();
+  readonly syncPermit: SimulatedSyncPermit = new SimulatedSyncPermit(() => this.clock.nowMs);
   /** See `LoneFences`. */
   readonly loneFences = new Map<string, number>();
   readonly machineLease = new MachineLease(undefined, () => {});
@@ -48,6 +50,7 @@ export class SimulatedNode implements PermitSlot {
   killAgent(): void {
     if (this.agent !== undefined) this.agent.process.isAlive = false;
     this.agent = undefined;
+    this.syncPermit.onAgentExit();
     this.member.crash();
   }
 
@@ -59,7 +62,7 @@ export class SimulatedNode implements PermitSlot {
   cutPower(): void {
     this.killAgent();
     this.worker?.end();
-    this.platter.rows = new Set(this.platter.synced);
+    this.platter.cutPower();
   }
 
   /** `cell data takeover --from` this node. */

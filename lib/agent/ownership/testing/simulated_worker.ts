@@ -94,6 +94,7 @@ export class SimulatedWorker {
     if (this.#asked?.process.isAlive) return;
     if (world.random.withProbability(world.writeShare)) {
       platter.rows.add(world.newId());
+      if (world.isBusy && !this.#isOlder) this.node.syncPermit.onCommit(platter);
       this.#isDirty = true;
     }
     if (!this.#isDirty) invariants.onRead(this, platter.rows);

@@ -67,6 +67,8 @@ export class World {
   readonly storeless = new Set<SimulatedNode>();
   /** The share of calls that write. */
   writeShare = 0.15;
+  /** Whether the workers ask to put off their syncs. */
+  isBusy = false;
   readonly #fleet: SimulatedFleet;
   readonly #later: SimulatedNode[];
   readonly #cuts: (readonly [SimulatedNode, SimulatedNode])[] = [];

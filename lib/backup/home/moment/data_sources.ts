@@ -11,7 +11,7 @@ import { listFolder } from "./folder_listing.ts";
 
 /** A folder in `data/` that is read while it may change. */
 export interface LiveFolder {
-  /** A "partial" folder is a follower's copy that may be no state of the service, even if nothing changes. */
+  /** A "partial" folder is a follower's or a torn copy that may be no state of the service, even if nothing changes. */
   readonly kind: "live" | "partial";
   readonly exclude: readonly string[];
   /** Why it has no cut. */
@@ -20,6 +20,12 @@ export interface LiveFolder {
 
 /** Where a backup reads a service's files. */
 export type DataSource = LiveFolder | ({ readonly kind: "cut" } & Cut);
+
+/** The part of `CopyState` that says whether a folder is whole. */
+interface StoredRole {
+  readonly role: string;
+  readonly mayBeTorn?: boolean;
+}
 
 /** Finds a source for each folder in `data/`, and takes the cuts that can be had. They last until it is disposed of. */
 export class DataSources implements AsyncDisposable {
@@ -51,10 +57,10 @@ export class DataSources implements AsyncDisposable {
   }
 
   async #sourceOf(service: string, exclude: readonly string[]): Promise<DataSource> {
-    const storedRole = readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role);
-    const isFollower = storedRole === "follower";
+    const stored = readJson(join(copiesFolder(), service, "state.json"), (state: StoredRole) => state);
+    const isFollower = stored?.role === "follower";
     // Only its agent knows whether a follower has applied its last batch in full.
-    let isWhole = !isFollower;
+    let isWhole = !isFollower && !stored?.mayBeTorn;
     try {
       await using agent = await connectToAgent();
       const status = await agent.dataStatus(service);

@@ -26,6 +26,10 @@ export class Platter {
   sent: readonly Span[] = [];
   isDamaged = false;
   isFull = false;
+  /** Whether a sync of the program was skipped, and no sync has followed. */
+  hasSkippedSync = false;
+  /** Whether a power cut has come at such a moment, and no batch has repaired the files. */
+  isTorn = false;
   /** Readers of the folder wait for this. */
   slowRead: Promise<void> | undefined;
   /** Reports progress of the latest read. */
@@ -33,6 +37,13 @@ export class Platter {
 
   sync(): void {
     this.synced = new Set(this.rows);
+    this.hasSkippedSync = false;
+  }
+
+  cutPower(): void {
+    this.rows = new Set(this.synced);
+    this.isTorn ||= this.hasSkippedSync;
+    this.hasSkippedSync = false;
   }
 
   /** A disk image, which `Object.assign` restores. */
@@ -103,14 +114,16 @@ export class SimulatedDisk implements CopyDisk {
       if (setAsideUnless !== undefined) this.platter.setAside = this.platter.setAside.union(this.platter.rows);
       const { state: before, rows } = this.platter;
       if (lostWrites === "possible") this.platter.reported = this.platter.reported.union(rows);
-      if (before !== undefined && before.role !== "follower") {
+      if (before?.mayBeTorn) this.platter.position = undefined;
+      else if (before !== undefined && before.role !== "follower") {
         this.platter.position = {
           epoch: before.epoch,
           counter: counterOfOwner(before),
           checksum: tableOf(rows).checksum,
         };
       }
-      this.platter.state = this.state?.role === "follower" ? { ...state, id: this.state.id } : state;
+      const id = before?.role === "follower" ? before.id : state.id;
+      this.platter.state = { ...state, id, mayBeTorn: before?.mayBeTorn };
       this.platter.sync();
       this.#findDamage();
       this.#batch = [];
@@ -125,6 +138,8 @@ export class SimulatedDisk implements CopyDisk {
       this.#batch.push(...decodeChanges(changes));
       if (position === undefined) return;
       platter.position = position;
+      platter.isTorn = false;
+      platter.state &&= { ...platter.state, mayBeTorn: undefined };
       for (const { kind, path } of this.#batch.splice(0)) platter.rows[kind === "remove" ? "delete" : "add"](path);
       if (world.mistake !== "a follower answers before its sync") platter.sync();
       world.check(
@@ -142,6 +157,7 @@ export class SimulatedDisk implements CopyDisk {
   own(state: CopyState): Promise<{ capture: Capture; checksum: string }> {
     return this.#write(() => {
       if (this.state?.id !== state.id) throw new Error("its copy is damaged");
+      this.world.check(!this.platter.isTorn, "a torn copy owns the data");
       this.platter.state = state;
       const capture: Capture = {
         unprotected: [],
@@ -161,7 +177,7 @@ export class SimulatedDisk implements CopyDisk {
 
   release(): Promise<void> {
     return this.#write(() => {
-      this.platter.state = { ...this.state!, role: "released" };
+      this.platter.state = { ...this.state!, role: "released", mayBeTorn: undefined };
     });
   }
 

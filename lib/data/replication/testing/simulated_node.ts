@@ -4,6 +4,7 @@ import { isSame, type StoredRecord } from "../owner_record.ts";
 import type { CopyMessage, CopyPeer, MessageOrder, ReplicaPorts } from "../ports.ts";
 import { Replica } from "../replica.ts";
 import { Platter, SimulatedDisk } from "./simulated_disk.ts";
+import { SimulatedSyncPermit } from "./simulated_sync_permit.ts";
 import type { World } from "./world.ts";
 
 const LEASE_MS = 15 * SECOND;
@@ -27,7 +28,11 @@ export class SimulatedNode {
   /** Counts the runs of the agent. The timers of an earlier one never fire. */
   #run = 0;
 
-  constructor(readonly id: string, private readonly world: World) {}
+  readonly syncPermit: SimulatedSyncPermit;
+
+  constructor(readonly id: string, private readonly world: World) {
+    this.syncPermit = new SimulatedSyncPermit(() => world.timeline.now, world.mistake === "a permit is not revoked");
+  }
 
   startAgent(): void {
     this.killAgent();
@@ -40,13 +45,14 @@ export class SimulatedNode {
 
   killAgent(): void {
     this.#run++;
+    this.syncPermit.onAgentExit();
     this.replica = undefined;
   }
 
   cutPower(): void {
     this.killAgent();
     this.worker = this.#permit = undefined;
-    this.platter.rows = new Set(this.platter.synced);
+    this.platter.cutPower();
   }
 
   /** Renews the lease, starts or ends the worker, and lets it take a call. */
@@ -84,6 +90,7 @@ export class SimulatedNode {
   async #call(replica: Replica, worker: { readonly fence: number }): Promise<void> {
     const { world, platter } = this;
     const seen = new Set(platter.rows.add(world.newId()));
+    if (world.isBusy) this.syncPermit.onCommit(platter);
     const isCurrent = world.answered.isSubsetOf(seen);
     const synced = replica.sync(worker.fence).then(() => true, () => false);
     if (world.mistake !== "the gate opens early" && !await synced || this.worker !== worker) return;
@@ -130,6 +137,7 @@ export class SimulatedNode {
           ),
       },
       disk: new SimulatedDisk(this.platter, world, pause),
+      syncPermit: this.syncPermit,
       peer: (id) => ({
         open: (header) =>
           request(

@@ -2,6 +2,7 @@ import { MS } from "../../../base/mod.ts";
 import { Random, Timeline } from "../../../base/sim/mod.ts";
 import { needsOwnSync, type OwnerRecord, type StoredRecord } from "../owner_record.ts";
 import { SimulatedNode } from "./simulated_node.ts";
+import { isSafeFromTearing } from "./simulated_sync_permit.ts";
 
 const TICK_MS = 200 * MS;
 
@@ -16,6 +17,7 @@ export const MISTAKES = [
   "a copy accepts an old epoch",
   "a swap does not compare",
   "a follower ignores the order",
+  "a permit is not revoked",
 ] as const;
 
 /** Nodes that run the real `Replica`, with a store, a lease and a placement that are simulated. */
@@ -30,6 +32,8 @@ export class World {
   answered = new Set<string>();
   /** The share of ticks in which a worker gets a call. */
   callRate = 0.4;
+  /** Whether the workers ask to put off their syncs. */
+  isBusy = false;
   /** The share of messages that are lost, and that of those that are very late. */
   lossRate = 0;
   /** Each request takes so much longer. */
@@ -121,6 +125,7 @@ export class World {
 
   #checkCopies(): void {
     const { record, store } = this.stored;
+    for (const { id, platter } of this.nodes) this.check(isSafeFromTearing(platter, record), `${id} can be torn`);
     if (record?.store !== store || this.nodes.some(({ platter }) => platter.state?.isForced)) return;
     for (const { id, node } of record.inSync) {
       const { state, synced, isDamaged } = this.node(node).platter;

@@ -50,6 +50,8 @@ const MAP_ANONYMOUS = 0x20;
 const MAP_SYNC = 0x80000;
 /** The code of libc's `mprotect` is shorter than this power of two. */
 const FUNCTION_BYTES = 256;
+/** All code of libc is shorter than this power of two. Since glibc 2.41, `fsync` makes its call in a shared function. */
+const LIBC_BYTES = 2 ** 21;
 const PR_SET_NO_NEW_PRIVS = 38;
 const SET_MODE_FILTER = 1;
 /** NEW_LISTENER and WAIT_KILLABLE_RECV. With the second, a signal does not interrupt a call that the listener has received. */
@@ -86,11 +88,33 @@ export function installCallFilter(): number {
   ]);
 }
 
+/**
+ * Has a listener notified of this thread's `fsync` and `fdatasync`, and of those of its later threads, and returns the
+ * listener's descriptor. Programs that they execute have libc at another address, and are not affected. It gives up no
+ * privileges, so it throws EACCES unless this process has done that before, or is root's.
+ */
+export function installOwnSyncFilter(): number {
+  const notify = ifCalledFrom(addressInLibc("fsync") - LIBC_BYTES, 2 * LIBC_BYTES, NOTIFY, ALLOW);
+  return addFilter([
+    [LOAD, CALL_DATA.ARCHITECTURE_AT],
+    ...when(IF_EQUAL, ARCHITECTURES[ABI], [
+      [LOAD, CALL_DATA.NUMBER_AT],
+      ...[NOTIFIED.fsync, NOTIFIED.fdatasync].flatMap((numbers) => when(IF_EQUAL, numbers[ABI], notify)),
+      [RETURN, ALLOW],
+    ]),
+    [RETURN, ALLOW],
+  ]);
+}
+
 /** Like `installCallFilter`, with any filter. */
 export function installFilter(instructions: readonly Instruction[]): number {
+  systemCall("giving up new privileges", "prctl", PR_SET_NO_NEW_PRIVS, 1);
+  return addFilter(instructions);
+}
+
+function addFilter(instructions: readonly Instruction[]): number {
   const filter = assemble(instructions);
   const program = BigUint64Array.of(BigInt(filter.length / INSTRUCTION_BYTES), libc().addressOf(filter));
-  systemCall("giving up new privileges", "prctl", PR_SET_NO_NEW_PRIVS, 1);
   const attempted = "intercepting writes, which fails if a container manager intercepts system calls too";
   return systemCall(attempted, "seccomp", SET_MODE_FILTER, FILTER_FLAGS, program);
 }
@@ -100,22 +124,30 @@ export function installFilter(instructions: readonly Instruction[]): number {
  * exempts that function's address, which is a different one after `exec`.
  */
 function notifyUnlessOwnMprotect(): Instruction[] {
+  return ifCalledFrom(addressInLibc("mprotect"), FUNCTION_BYTES, ALLOW, NOTIFY);
+}
+
+function addressInLibc(name: string): number {
   const { dlsym } = openLibrary<{ dlsym(handle: null, name: Uint8Array): number }>([
     ...currentPlatform().libraries,
     "libdl.so.2",
   ], {
     dlsym: { args: ["ptr", "ptr"], returns: "ptr" },
   });
-  const address = dlsym(null, Buffer.from("mprotect\0"));
+  return dlsym(null, Buffer.from(`${name}\0`));
+}
+
+/** Returns a verdict by whether the call comes from the code at `address`. `bytes` is a power of two. */
+function ifCalledFrom(address: number, bytes: number, within: number, outside: number): Instruction[] {
   return [
     [LOAD, CALL_DATA.CALLER_AT + 4],
     ...when(IF_EQUAL, Math.floor(address / 2 ** 32), [
       [LOAD, CALL_DATA.CALLER_AT],
       [SUBTRACT, address % 2 ** 32],
-      ...when(IF_ANY_BIT, 2 ** 32 - FUNCTION_BYTES, [[RETURN, NOTIFY]]),
-      [RETURN, ALLOW],
+      ...when(IF_ANY_BIT, 2 ** 32 - bytes, [[RETURN, outside]]),
+      [RETURN, within],
     ]),
-    [RETURN, NOTIFY],
+    [RETURN, outside],
   ];
 }
 

@@ -47,10 +47,19 @@ export class CallListener {
 
   /** Lets a call continue, or makes it fail with `errno`. */
   answer(id: bigint, errno = 0): void {
+    this.#respond(id, errno, errno === 0 ? CONTINUE : 0);
+  }
+
+  /** Makes a call return 0 without running it. */
+  skip(id: bigint): void {
+    this.#respond(id, 0, 0);
+  }
+
+  #respond(id: bigint, errno: number, flags: number): void {
     const message = this.#message.fill(0);
     message.writeBigUInt64LE(id, 0);
     message.writeInt32LE(-errno, RESPONSE.error);
-    message.writeUInt32LE(errno === 0 ? CONTINUE : 0, RESPONSE.flags);
+    message.writeUInt32LE(flags, RESPONSE.flags);
     this.#request(SEND);
   }
 
