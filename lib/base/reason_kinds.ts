@@ -2,6 +2,8 @@
 export const REASON_KINDS = [
   /** No instance of the service took the call, or the instance was lost before it answered. */
   "unserved",
+  /** A sandboxed instance cannot tell who calls until its agent answers again. */
+  "unidentified",
   /** The service lacks the method, as an older version of it may. */
   "no-method",
   /** A member of the store reaches too few of the others. */

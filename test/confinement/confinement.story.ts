@@ -19,7 +19,6 @@ import {
   SshServer,
   TestCluster,
   until,
-  untilAnswered,
   whyNoLan,
 } from "../harness/mod.ts";
 import { ip } from "../harness/network_namespaces.ts";
@@ -295,8 +294,6 @@ describe.skipIf(isSkipped)("the code of a limited key", () => {
     ];
     for (const line of [...changes, "restart nucleus"]) {
       await ok("vps", line);
-      // The service refuses all callers while a starting agent is too busy to identify them.
-      if (line === "restart nucleus") await untilAnswered(() => sh("spy", "true"), "the agent to identify callers");
       expect(await sh("spy", '"$0" call ledger events'), line).toContain("spy is confined to shop");
       expect(await call("spy", "get", { url: "http://127.0.0.1:7000" }), line).toBe("unreachable");
     }

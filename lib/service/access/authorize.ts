@@ -2,7 +2,7 @@ import { type CellError, COMMAND_SERVICE, notStartedError } from "../../base/mod
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { describePeer, type Peer } from "../../net/mod.ts";
 import { isAllowed, parseAccessList } from "./access_list.ts";
-import { originOf } from "./local_caller_identity.ts";
+import { originOf, unidentifiedError } from "./local_caller_identity.ts";
 
 /** The key of the access list in `cell.toml`, for messages. */
 export const ACCESS_KEY = "[cell.access] allow";
@@ -64,9 +64,8 @@ export function verifiedCaller(called: string, peer: Peer): string | undefined {
   if (peer.kind !== "process") return peer.kind === "instance" ? peer.service : undefined;
   const origin = originOf(peer);
   if (origin !== undefined) return origin.service();
-  throw notStartedError(
-    "UNAVAILABLE",
-    `calling ${called}: it admits only some callers, and in its sandbox only the node agent can tell it who calls. ` +
-      "No agent answers: start it with cell up.",
+  throw unidentifiedError(
+    called,
+    "it admits only some callers, and in its sandbox only the node agent can tell it who calls",
   );
 }

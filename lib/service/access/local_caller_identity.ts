@@ -1,4 +1,4 @@
-import { orElse } from "../../base/mod.ts";
+import { type CellError, notStartedError, orElse, withReason } from "../../base/mod.ts";
 import { sandboxOfProcess, serviceOfProcess } from "../../host/home/mod.ts";
 import type { LocalPeer, Peer } from "../../net/mod.ts";
 import type { ProcessOrigin } from "../../rpc/mod.ts";
@@ -16,6 +16,15 @@ export function originOf(peer: LocalPeer): ProcessOrigin | undefined {
     (isInOtherNamespace(peer) ? askAgentAbout(peer) : withAgent(peer, inspectPeer(peer)));
   if (origin !== undefined) origins.set(peer, origin);
   return origin;
+}
+
+/**
+ * The error for a call that `called` cannot judge without the agent. Its reason makes the caller wait and call again,
+ * since the agent may only be restarting or busy.
+ */
+export function unidentifiedError(called: string, why: string): CellError {
+  const message = `calling ${called}: ${why}. No agent answers: start it with cell up.`;
+  return withReason(notStartedError("UNAVAILABLE", message), { kind: "unidentified" });
 }
 
 /** Identifies the peer of a newly accepted connection right away, before its pid can be reused. */

@@ -7,7 +7,7 @@ import { type CellError, COMMAND_SERVICE, notStartedError, serviceInStage, type 
 import { hasStages, recordedStage } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { originOf } from "./local_caller_identity.ts";
+import { originOf, unidentifiedError } from "./local_caller_identity.ts";
 import { prefixRefusal } from "./prefix_guard.ts";
 
 const admitted = new WeakSet<Peer>();
@@ -38,9 +38,7 @@ export function hiddenCallerRefusal(service: string, peer: Peer, claimed = COMMA
   if (hasStages()) {
     const origin = originOf(peer);
     if (origin === undefined && claimed === COMMAND_SERVICE) {
-      const why =
-        "in its sandbox only the node agent can tell it whether a stage calls. No agent answers: start it with cell up.";
-      return notStartedError("UNAVAILABLE", `calling ${service}: ${why}`);
+      return unidentifiedError(service, "in its sandbox only the node agent can tell it whether a stage calls");
     }
     const refusal = stageRefusal(service, recordedStage(origin?.service() ?? claimed));
     if (refusal !== undefined) return refusal;

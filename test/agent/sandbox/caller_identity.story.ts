@@ -127,16 +127,18 @@ describe.skipIf(lacksLevel("bubblewrap"))("services in pid namespaces of their o
       .toContain('"max_instances":3');
   });
 
-  test("let nobody past an access list while the agent is frozen or dead", async () => {
+  test("keep callers waiting at an access list while the agent is frozen or dead", async () => {
     const { pid } = await node.json<{ pid: number }>(["call", "nucleus", "status"]);
     process.kill(pid, "SIGSTOP");
-    const held = await node.cell(["call", "vault", "ping"], { env: { CELL_TRANSPORT: "uds" } })
+    const held = await node.cell(["call", "vault", "ping", "--timeout", "8s"], { env: { CELL_TRANSPORT: "uds" } })
       .finally(() => process.kill(pid, "SIGKILL"));
     expect(held.stderr).toContain("No agent answers");
     await until(() => !isAlive(pid), "the agent to die");
     expect(await call("clerk", "ping")).toBe("pong");
-    expect(await call("vault", "ping", "--timeout", "10s")).toContain("No agent answers");
+    const waiting = call("vault", "ping");
+    expect(await call("vault", "ping", "--timeout", "2s")).toContain("No agent answers");
     await node.ok(["up"]);
+    expect(await waiting).toContain("commands at a shell and scripts (cell)");
     expect(await callFrom("clerk", "vault", "caller")).toBe('"clerk"');
   });
 });

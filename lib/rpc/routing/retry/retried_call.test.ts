@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from "bun:test";
-import { CellError, formatExactDuration } from "../../../base/mod.ts";
+import { CellError, formatExactDuration, notStartedError, withReason } from "../../../base/mod.ts";
 import { eachWithSeededRandom, rejection, settled } from "../../../base/testing/mod.ts";
 import { currentCall } from "../../mod.ts";
 import { until } from "../../../../test/harness/until.ts";
@@ -118,6 +118,33 @@ test("a delay that reaches beyond the deadline is not waited for, and keeps othe
   await until(() => client.hello().then(() => client.route().instances.length === 2), "the second connection");
   expect(await tally(10, () => client.call("once", []))).toEqual({ "s@2": 10 });
   expect(resting!.inputs).toHaveLength(1);
+});
+
+test("a call waits for an instance that cannot identify its caller yet, and uses no attempt", async () => {
+  await using fleet = new TestFleet();
+  let refusals = 0;
+  const restrict = (): CellError | undefined =>
+    refusals++ <= ATTEMPTS_MAX
+      ? withReason(notStartedError("UNAVAILABLE", "no agent answers"), { kind: "unidentified" })
+      : undefined;
+  fleet.start(1, { server: { restrict } });
+  expect(await (await fleet.connect()).call("once", [])).toBe("s@1");
+  expect(fleet.executions).toBe(1);
+});
+
+test("a call that runs out of time after such a refusal names it", async () => {
+  jest.useFakeTimers();
+  await using fleet = new TestFleet();
+  const { promise: arrived, resolve } = Promise.withResolvers<void>();
+  const refusals = [withReason(notStartedError("UNAVAILABLE", "no agent answers"), { kind: "unidentified" })];
+  fleet.start(1, { server: { restrict: () => refusals.pop() }, answer: () => (resolve(), never()) });
+  const failure = rejection(fleet.open().call("brief", []));
+  while (Bun.peek.status(arrived) === "pending") {
+    await settled();
+    jest.advanceTimersByTime(5);
+  }
+  jest.advanceTimersByTime(700);
+  expect((await failure).message).toEndWith("when an instance was reached. no agent answers");
 });
 
 test("an idempotent call whose instance dies is made again without a token; any other one fails", async () => {

@@ -3,6 +3,7 @@ import {
   type CellError,
   certainlyNotStarted,
   formatExactDuration,
+  hasReason,
   MS,
   notStartedError,
   reasonOf,
@@ -341,7 +342,9 @@ export class RetriedCall<T> {
     const isLate = reason?.kind === "late" && reason.service === this.pool.service && this.#withinCaller() > 0;
     if (!isLate || leftMs >= limitMs) return error;
     const message = `${error.message}, which were left of ${formatExactDuration(limitMs)} when an instance was reached`;
-    return amended(error, { message });
+    // The last of many attempts has almost no time, and its error would hide why the call has waited.
+    const why = hasReason(this.#lastError, "unidentified") ? `. ${this.#lastError!.message}` : "";
+    return amended(error, { message: message + why });
   }
 
   /** Records the time without an instance for the trace. A call that fails without any attempt has no other step. */

@@ -1,4 +1,4 @@
-import { type CellError, certainlyNotStarted } from "../../../base/mod.ts";
+import { type CellError, certainlyNotStarted, hasReason } from "../../../base/mod.ts";
 import type { CallOptions, RpcClient } from "../../client/mod.ts";
 import { fieldOf, isRefusal } from "../errors/call_outcome.ts";
 import type { Need } from "../pool/mod.ts";
@@ -24,7 +24,8 @@ export type RequestKind = Pick<Request<unknown>, "method" | "isQuestion">;
 /**
  * How a failed call may be retried:
  *
- * - "again": resend it, at once to another instance or else after a delay. Its instance was draining and never saw it.
+ * - "again": resend it, at once to another instance or else after a delay. Its instance was draining and never saw it,
+ *   or has to wait for its agent.
  * - "lost": like "again", but it uses an attempt. Its instance died during the call, and the method is idempotent.
  * - "retry": make another attempt if the budget allows. A live instance has refused the call, or has failed an
  *   idempotent call.
@@ -48,7 +49,7 @@ export async function retryDecisionOn(
   const isNotStarted = certainlyNotStarted(error);
   switch (error.code) {
     case "UNAVAILABLE":
-      if (isNotStarted) return client.draining ? "again" : "retry";
+      if (isNotStarted) return client.draining || hasReason(error, "unidentified") ? "again" : "retry";
       if (!client.draining && !error.retryable) return "never";
       return await isIdempotent(client, request) ? client.draining ? "lost" : "retry" : "never";
     case "RESOURCE_EXHAUSTED":
