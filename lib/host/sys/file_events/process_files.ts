@@ -1,6 +1,7 @@
 import { closeSync, constants, openSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { MINUTE, MS, orElse, SECOND } from "../../../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
+import { SharedLineage } from "../process/process_lineage.ts";
 import { processEntry } from "../process/process_table_entry.ts";
 import { ProcessTree } from "../process/process_tree.ts";
 import { decodeName } from "./file_names.ts";
@@ -20,6 +21,7 @@ const HEAP_AND_STACK = 5;
 /** Matches a writable shared mapping of a file in proc_pid_maps(5). */
 const MAPPING = /^\S+ .w.s \S+ (\w+):(\w+) (\d+) +(\/.*)$/gm;
 const scratch = Buffer.allocUnsafeSlow(256);
+const lineage = new SharedLineage();
 
 /** Matches the mappings that hold no data: shared memory, and the index of a SQLite log. */
 export const SHARED_MEMORY: RegExp = /^\/(?:memfd:|SYSV|dev\/zero|dev\/shm\/[^/]*$)|-shm$/;
@@ -144,7 +146,7 @@ export class ProcessFiles implements Disposable {
     this.#tasks = tasks;
     const firstPid = this.#newPids.firstPid(Number(tasks.split(" ")[1]), nowMs);
     const recent = knowsOldProcesses && firstPid > 0 ? pidsFrom(firstPid) : undefined;
-    this.#trees = new Map(roots.map((root) => [root, this.#trees.get(root) ?? ProcessTree.below(root)]));
+    this.#trees = new Map(roots.map((root) => [root, this.#trees.get(root) ?? ProcessTree.below(root, lineage)]));
     for (const pid of this.#trees.values().flatMap((tree) => recent ? tree.descendantsAmong(recent) : tree.pids())) {
       if (this.#processes.has(pid)) continue;
       this.#processes.set(pid, { pid, statm: openIfReadable(`/proc/${pid}/statm`), mappings: [] });

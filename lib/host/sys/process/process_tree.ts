@@ -4,14 +4,10 @@ import { systemCall } from "../ffi/system_call.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
 import { privateMemoryBytes } from "../memory/private_memory_usage.ts";
 import { PID_BITS, RLIMIT_RTTIME, type Start } from "./child_rlimit_mark.ts";
+import { CURRENT_LINEAGE, type Lineage } from "./process_lineage.ts";
 import { allPids } from "./process_list.ts";
 import { type ProcessEntry, processEntry } from "./process_table_entry.ts";
 
-/**
- * Matches the soft real-time CPU limit in /proc/PID/limits, which stores the number that identifies a process's
- * `ProcessTree`. The hard limit stores the mark of `markStart`, and is always higher.
- */
-const LIMIT_LINE = /^Max realtime timeout +(\d+) /m;
 const MARK_BASE = 1n << 61n;
 const MARK_SPAN = 1n << 60n;
 
@@ -44,12 +40,16 @@ export class ProcessTree {
   #earlierChildren: ReadonlySet<number> | undefined;
 
   /** `rootPid` is the root's pid in this pid namespace. */
-  constructor(private readonly root: Start, private readonly rootPid: number = root.pid) {}
+  constructor(
+    private readonly root: Start,
+    private readonly rootPid: number = root.pid,
+    private readonly lineage: Lineage = CURRENT_LINEAGE,
+  ) {}
 
   /** Returns the tree of all descendants of a running process. Orphans are in it only if that process has set its mark. */
-  static below(pid: number): ProcessTree {
+  static below(pid: number, lineage?: Lineage): ProcessTree {
     const innerPid = pid === process.pid ? ownInnerPid() : pid;
-    const tree = new ProcessTree({ pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid);
+    const tree = new ProcessTree({ pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid, lineage);
     tree.#earlierChildren = new Set();
     return tree;
   }
@@ -69,7 +69,7 @@ export class ProcessTree {
 
   /** The root's pid, and those of the processes that may still be of the tree. */
   pids(): number[] {
-    const pids = new Set(allPids());
+    const pids = this.lineage.pids();
     for (const pid of this.#judged.keys()) if (!pids.has(pid)) this.#judged.delete(pid);
     return [this.rootPid, ...this.descendantsAmong([...pids])];
   }
@@ -124,7 +124,7 @@ export class ProcessTree {
     let isMember = this.#judged.get(pid);
     if (isMember === undefined) {
       this.#judged.set(pid, false);
-      isMember = markOf(pid) === this.mark || this.#hasParentInTree(pid);
+      isMember = this.lineage.markOf(pid) === this.mark || this.#hasParentInTree(pid);
       this.#judged.set(pid, isMember);
     }
     return isMember;
@@ -135,7 +135,7 @@ export class ProcessTree {
    * the resource limit that stores it.
    */
   #hasParentInTree(pid: number): boolean {
-    const parent = processEntry(pid)?.parent ?? 0;
+    const parent = this.lineage.parentOf(pid) ?? 0;
     return parent === this.rootPid ? this.#earlierChildren?.has(pid) === false : this.#isDescendant(parent);
   }
 }
@@ -160,7 +160,7 @@ export function markOwnTree(): ProcessTree {
 
 /** The root of the tree that a process is in, or is the root of. The root may have ended. */
 export function treeRootOf(pid: number): Start | undefined {
-  const start = (markOf(pid) ?? 0n) - MARK_BASE;
+  const start = (CURRENT_LINEAGE.markOf(pid) ?? 0n) - MARK_BASE;
   if (start < 0n || start >= MARK_SPAN) return undefined;
   return { pid: Number(BigInt.asUintN(Number(PID_BITS), start)), startTicks: Number(start >> PID_BITS) };
 }
@@ -192,11 +192,6 @@ export function descendantUsage(pid: number): TreeUsage {
 /** Reads the pid from /proc, because in a pid namespace Cell overrides `process.pid` with the pid outside of it. */
 function ownInnerPid(): number {
   return orElse(() => Number(readlinkSync("/proc/self")), process.pid);
-}
-
-function markOf(pid: number): bigint | undefined {
-  const digits = LIMIT_LINE.exec(textIfReadable(`/proc/${pid}/limits`) ?? "")?.[1];
-  return digits === undefined ? undefined : BigInt(digits);
 }
 
 /** Sends SIGKILL, and says whether the kernel forbids it. */
