@@ -48,6 +48,9 @@ export class StoppedData {
 
   #isStoppedHere({ service, disk, settings }: LocalCopy): boolean {
     const fleet = this.options.fleet();
+    // This runs for each service every few seconds. Only a release that fails can stop one whose record says otherwise.
+    const desired = fleet.desiredState(service);
+    if (desired?.size.isStopped === false && desired.code.phase !== "rolling") return false;
     const plan = fleet.plan(service);
     // An instance that drains may still write.
     return plan?.copies !== undefined && plan.size.isStopped && plan.shares.has(fleet.view!.self.id) &&

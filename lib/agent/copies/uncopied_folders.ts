@@ -152,9 +152,11 @@ export class UncopiedFolders {
     if (this.#isEnding) return [];
     const { local, hasData, places } = this.options;
     const deployed = local.supervisor.deployed.all().map(({ name }) => name);
-    for (const service of this.#releases.keys()) if (!deployed.includes(service)) this.#releases.delete(service);
+    for (const service of this.#releases.keys()) {
+      if (!local.supervisor.deployed.get(service)) this.#releases.delete(service);
+    }
+    const isBackedUp = places().isOn;
     return deployed.flatMap((service): FolderName[] => {
-      const isBackedUp = places().ofService(service) !== undefined;
       // An open folder stays so, or the backup would miss the deletion of its last file.
       const isWanted = this.settingsOf(service) !== undefined &&
         (this.#isHeld(service) || (isBackedUp && (this.#open.has(service) || hasData(service) === true)));
@@ -260,12 +262,12 @@ export class UncopiedFolders {
     const { deployed } = this.options.local.supervisor;
     const stored = deployed.get(service);
     const sha256 = stored?.releases.at(-1)?.package;
-    if (sha256 === undefined || isLent(stored!) || deployed.isRole(service) || hungDiskOf(service)) {
-      return undefined;
-    }
+    if (sha256 === undefined || isLent(stored!) || hungDiskOf(service)) return undefined;
     const known = this.#releases.get(service);
+    if (known?.sha256 === sha256) return known;
+    if (deployed.isRole(service)) return undefined;
     // An unreadable package must not end the backup of its service's files.
-    const release = known?.sha256 === sha256 ? known : orElse(() => readFolders(sha256), known);
+    const release = orElse(() => readFolders(sha256), known);
     if (release !== undefined) this.#releases.set(service, release);
     return release;
   }

@@ -304,7 +304,8 @@ export class SupervisorCore {
 
   /** Returns the part of `instances` that belongs to one service. */
   instancesOf(service: string): InstanceView[] {
-    return this.instances().filter(({ id }) => id.service === service);
+    const slots = this.#services.get(service)?.slots.values() ?? [];
+    return [...slots].sort((a, b) => a.id.number - b.id.number).map(slotView);
   }
 
   /** Returns the status of an instance; undefined if it has no slot. */

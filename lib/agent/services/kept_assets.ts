@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, rmdirSync, statSync } from "node:fs";
 import { link, mkdir, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { KeyedMutex, toCellError, tolerating } from "../../base/mod.ts";
+import { KeyedMutex, setBounded, toCellError, tolerating } from "../../base/mod.ts";
 import { assetFolder, assetFolders } from "../../host/home/mod.ts";
 import { namesIfPresent } from "../../host/sys/mod.ts";
 import { allowsLinks, packageManifest, packagePath, programSettings } from "../../package/mod.ts";
@@ -14,6 +14,10 @@ import { HashedAssets, keptPackagesIn } from "../../service/assets/mod.ts";
 export const PAST_PACKAGES_MAX = 12;
 /** The name under which a package's assets are collected, so that an interruption leaves no incomplete set. */
 const DRAFT = "draft";
+const REMEMBERED_PACKAGES_MAX = 2000;
+
+/** The packages that are no static site. Each deploy updates all services, and must not parse all their manifests. */
+const withoutSite = new Map<string, true>();
 
 /** Keeps the hashed assets of a service's releases in its asset folder, while the node has their packages. */
 export class KeptAssets {
@@ -78,9 +82,12 @@ async function keep(service: string, needed: readonly string[]): Promise<void> {
 }
 
 async function linkAssets(sha256: string, folder: string): Promise<void> {
+  if (withoutSite.has(sha256)) return;
   const manifest = packageManifest(sha256);
   const { http } = programSettings(manifest);
-  if (http?.static === undefined || manifest.tree?.folder === undefined) return;
+  if (http?.static === undefined || manifest.tree?.folder === undefined) {
+    return void setBounded(withoutSite, sha256, true, REMEMBERED_PACKAGES_MAX);
+  }
   const path = realpathSync(packagePath(sha256));
   const named = join(path, manifest.tree.folder, http.static);
   const root = tolerating(["ENOENT"], () => realpathSync(named));

@@ -134,7 +134,7 @@ export class DataReturn {
   }
 
   #isInUseOn({ id }: MemberNode, { service }: Plan): boolean {
-    return this.core.extensions.read(IN_USE).some(({ writer, body }) => writer === id && body.key === service);
+    return this.core.extensions.read(IN_USE, service).some(({ writer }) => writer === id);
   }
 
   #publishUse({ service }: Plan, isInUse: boolean): void {

@@ -45,10 +45,10 @@ const WITHDRAWN = new Uint8Array();
 export class Extensions {
   constructor(private readonly records: RecordStore, private readonly options: ExtensionsOptions) {}
 
-  /** Returns the statements that count here, the oldest first: at most one for each node and key. */
-  read({ name, version, signers }: ExtensionType): Extension[] {
+  /** Returns the statements that count here, the oldest first: at most one for each node and key, or for `key`. */
+  read({ name, version, signers }: ExtensionType, key?: string): Extension[] {
     const { table, writers } = this.records;
-    return latestOf(table.group("extension", "").filter(({ body }) => body.type === name)).filter(({ body, writer }) =>
+    return latestOf(table.extensionsOf(name, key)).filter(({ body, writer }) =>
       !isWithdrawn(body) && body.version <= version && writers.get(writer)?.isVouched === true &&
       (signers === "members" || this.options.isManager(writer))
     );
@@ -59,7 +59,9 @@ export class Extensions {
    * frees its slot. Throws RESOURCE_EXHAUSTED if a new key finds no slot.
    */
   write({ name: type, version }: ExtensionType, key: string, payload: Uint8Array): void {
-    const [before] = latestOf(this.#own().filter(({ body }) => body.type === type && body.key === key));
+    const [before] = latestOf(
+      this.records.table.extensionsOf(type, key).filter(({ writer }) => writer === this.options.self),
+    );
     const body: ExtensionRecord = { kind: "extension", type, version, key, atMs: before?.body.atMs ?? 0, payload };
     assert(isWithinBounds(body), `an extension of the type ${type} is within its bounds`);
     if (before === undefined ? isWithdrawn(body) : isSameBody(before.body, body)) return;

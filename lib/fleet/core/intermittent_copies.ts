@@ -33,6 +33,6 @@ export function publishIntermittentCopies(
 
 /** Reads the statements about a service. */
 export function readIntermittentCopies(extensions: Extensions, service: string): IntermittentCopies {
-  const statements = extensions.read(INTERMITTENT_COPIES).filter(({ body }) => body.key === service);
+  const statements = extensions.read(INTERMITTENT_COPIES, service);
   return new Map(statements.map(({ writer, body }) => [writer, body.payload.toHex().match(/.{32}/g) ?? []]));
 }

@@ -43,7 +43,7 @@ export function preferredOwnerOf(plan: Plan, extensions: Extensions, context: Pl
   const holds = ({ node, epoch, movesId }: PreferredOwner): boolean =>
     fits(context.membership.get(node), plan) && highestEpoch(reports.values()) - epoch < NEW_HISTORY_EPOCHS &&
     ((moveTargetOf(size) ?? node) === node || (movesId === size.movesId && copies?.target === undefined));
-  return extensions.read(PREFERRED_OWNER).filter(({ body }) => body.key === service)
+  return extensions.read(PREFERRED_OWNER, service)
     .flatMap(({ writer, body }) => ifWellFormed(() => ({ node: writer, ...readClaim(body.payload) })) ?? [])
     .filter(holds).sort((one, other) => other.epoch - one.epoch)[0];
 }

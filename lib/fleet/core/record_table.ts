@@ -17,9 +17,13 @@ export class RecordTable {
   readonly sums = new Float64Array(BUCKETS);
   /** The names of the services that have a `CodeRecord`. */
   readonly subjects = new Set<string>();
+  /** A number that grows with each change of `sums`. */
+  changes = 0;
   readonly #records = new Map<string, Signed>();
   /** The records by kind and service, then by key. */
   readonly #groups = new Map<string, Map<string, Signed>>();
+  /** The extensions by each of their `extensionNames`, then by key. A step of one service must not read those of all. */
+  readonly #extensions = new Map<string, Map<string, Signed>>();
   readonly #buckets = new Map<number, Map<number, Signed>>();
   readonly #counts = new Map<string, number>();
 
@@ -42,6 +46,12 @@ export class RecordTable {
     subject: string,
   ): Signed<BodyOf<Kind>>[] {
     return [...this.#groups.get(`${kind} ${subject}`)?.values() ?? []] as Signed<BodyOf<Kind>>[];
+  }
+
+  /** Returns all nodes' extensions of one type, or only those about `key`. */
+  extensionsOf(type: string, key?: string): Signed<BodyOf<"extension">>[] {
+    const name = key === undefined ? type : `${type} ${key}`;
+    return [...this.#extensions.get(name)?.values() ?? []] as Signed<BodyOf<"extension">>[];
   }
 
   all(): Iterable<Signed> {
@@ -72,6 +82,9 @@ export class RecordTable {
     this.#counts.set(writer, this.countOf(writer) + 1);
     this.#groups.getOrInsertComputed(`${kind} ${serviceOf(record)}`, () => new Map()).set(key, record);
     if (kind === "code") this.subjects.add(subject);
+    for (const name of extensionNames(record)) {
+      this.#extensions.getOrInsertComputed(name, () => new Map()).set(key, record);
+    }
     if (kind === "note") return;
     const fingerprint = fingerprintOf(record);
     this.#buckets.getOrInsertComputed(fingerprint % BUCKETS, () => new Map()).set(fingerprint, record);
@@ -84,6 +97,10 @@ export class RecordTable {
     this.#records.delete(keyOf(kind, subject, writer));
     this.#counts.set(writer, this.countOf(writer) - 1);
     if (kind === "code") this.subjects.delete(subject);
+    for (const name of extensionNames(record)) {
+      const named = this.#extensions.get(name)!;
+      if (named.delete(keyOf(kind, subject, writer)) && named.size === 0) this.#extensions.delete(name);
+    }
     const name = `${kind} ${serviceOf(record)}`;
     const group = this.#groups.get(name)!;
     if (group.delete(keyOf(kind, subject, writer)) && group.size === 0) this.#groups.delete(name);
@@ -94,6 +111,12 @@ export class RecordTable {
   }
 
   #add(bucket: number, value: number): void {
+    this.changes++;
     this.sums[bucket] = (this.sums[bucket]! + value) % SUM_END;
   }
+}
+
+/** An extension is found by its type, and by its type and key. A type has no space. */
+function extensionNames({ body }: Signed): string[] {
+  return body.kind === "extension" ? [body.type, `${body.type} ${body.key}`] : [];
 }

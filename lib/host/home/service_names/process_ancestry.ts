@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import { ANYONE, COMMAND_SERVICE, orElse } from "../../../base/mod.ts";
+import { ANYONE, COMMAND_SERVICE, orElse, setBounded } from "../../../base/mod.ts";
 import {
   inheritedMark,
   markAsSandboxed,
@@ -25,6 +25,10 @@ const REAPER = 1;
  * 31-bit hash of the home precedes it.
  */
 const SERVICE_BITS = 32n;
+const HASHES_MAX = 4096;
+
+/** Each connection from a sandbox is compared with the names of all services. */
+const hashes = new Map<string, number>();
 
 /**
  * Marks all future descendants of this process, including daemons, as belonging to `service`, whose code it is about to
@@ -161,5 +165,9 @@ function hashOfPath(path: string): number {
 
 /** Returns the first 32 bits of a text's SHA-256. */
 function hash(text: string): number {
-  return new Bun.CryptoHasher("sha256").update(text).digest().readUInt32LE();
+  const known = hashes.get(text);
+  if (known !== undefined) return known;
+  const value = new Bun.CryptoHasher("sha256").update(text).digest().readUInt32LE();
+  setBounded(hashes, text, value, HASHES_MAX);
+  return value;
 }
