@@ -58,6 +58,11 @@ export class FleetView {
     return new RecordOffers(this.core);
   }
 
+  /** A number that grows whenever a record other than a note is added, replaced or removed. */
+  get recordChanges(): number {
+    return this.core.records.table.changes;
+  }
+
   /** A hash of the records. Of the statuses, which change while nothing happens, it covers only who has files. */
   recordsDigest(): string {
     const lines = [...this.core.records.table.all()].flatMap(({ subject, writer, clock, body }) =>

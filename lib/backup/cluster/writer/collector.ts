@@ -8,6 +8,7 @@ import { outsideCalls } from "../../../rpc/mod.ts";
 import { type Role, StoreSnapshot } from "./store_snapshot.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
 
+const STORE_TASK = "store";
 const RETRY_MS_MAX = 2 * MINUTE;
 /** Work that has failed for so long is reported. A node that reboots is back sooner. */
 const FAILING_MS_MIN = 5 * MINUTE;
@@ -36,6 +37,8 @@ interface Attempts {
  */
 export class Collector implements Disposable {
   readonly store: StoreSnapshot;
+  /** The number of things that were fetched, apart from the store. */
+  arrivals = 0;
   /** By the hash that the task fetches. Tasks run side by side, so that a slow image holds no changed secret back. */
   readonly #attempts = new Map<string, Attempts>();
   readonly #downloaded = new Set<string>();
@@ -51,14 +54,27 @@ export class Collector implements Disposable {
     return this.#attempts.values().find((one) => isLong(one) && one.problem !== undefined)?.problem;
   }
 
+  /** Whether a part of a release is being fetched, or will be tried again. */
+  get isFetching(): boolean {
+    return this.#attempts.keys().some((key) => key !== STORE_TASK);
+  }
+
   /** Starts to fetch all that is missing, except the things that have failed a moment ago. */
   collect(): void {
     const tasks = new Map(
       (this.node.fleet.releaseArtifacts() ?? []).toReversed().flatMap((one) => this.#tasksOf(one)),
     );
-    tasks.set("store", { what: "the keys of the store", isRequired: true, work: () => this.store.refresh() });
-    for (const [key, { dueMs }] of this.#attempts) if (!tasks.has(key) && dueMs < Infinity) this.#attempts.delete(key);
+    for (const [key, { dueMs }] of this.#attempts) {
+      if (key !== STORE_TASK && !tasks.has(key) && dueMs < Infinity) this.#attempts.delete(key);
+    }
     for (const [key, task] of tasks) outsideCalls(() => void this.#attempt(key, task));
+    this.refreshStore();
+  }
+
+  /** The part of `collect` that saves the store's keys. */
+  refreshStore(): void {
+    const task = { what: "the keys of the store", isRequired: true, work: () => this.store.refresh() };
+    outsideCalls(() => void this.#attempt(STORE_TASK, task));
   }
 
   /** Names the parts of a release that have not arrived. See `ClusterBackupStatus.uncovered`. */
@@ -110,6 +126,7 @@ export class Collector implements Disposable {
     this.#attempts.set(key, attempts);
     try {
       await work();
+      if (key !== STORE_TASK) this.arrivals++;
       this.#attempts.delete(key);
     } catch (error) {
       attempts.dueMs = performance.now() + backoffMs(++attempts.failures, SECOND, RETRY_MS_MAX);

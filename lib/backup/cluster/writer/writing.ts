@@ -5,6 +5,8 @@ import type { Place } from "../place/mod.ts";
 import type { WriterSettings } from "../settings_file.ts";
 import { Collector } from "./collector.ts";
 import { Completeness, type HomeProgress } from "./completeness.ts";
+import { stampOf } from "./home_parts.ts";
+import { StandingSurvey } from "./standing_survey.ts";
 import { type Survey, surveyCluster } from "./survey.ts";
 import type { SurveyedNode } from "./surveyed_node.ts";
 import { BackupWriter } from "./writer.ts";
@@ -27,6 +29,7 @@ export class Writing {
   readonly completeness: Completeness;
   /** Undefined until `start`, and after `pause`. */
   writer: BackupWriter | undefined;
+  readonly #standing = new StandingSurvey();
 
   constructor(
     private readonly node: WritingNode,
@@ -45,8 +48,7 @@ export class Writing {
     const survey = async (): Promise<Survey> => {
       await fleet.informed();
       onLook?.();
-      this.collector.collect();
-      const found = await surveyCluster(this.node, this.collector);
+      const found = await this.#survey();
       this.completeness.follow(found, () => this.writer ?? NO_PROGRESS);
       return this.#withToldOmissions(found);
     };
@@ -88,6 +90,22 @@ export class Writing {
       ? writer.findings()
       : [{ code: "backup-failing", text: `the cluster's backup ${problem}` }];
     return [...ofWriter, ...completeness.findings()];
+  }
+
+  /** Fetches what is missing, and surveys the cluster unless nothing has changed. */
+  async #survey(): Promise<Survey> {
+    const { node, node: { cluster, fleet }, collector, collector: { store } } = this;
+    const counts = [fleet.view?.recordChanges, fleet.stepped.count, cluster.changed.count, collector.arrivals];
+    const inputs = [fleet.view, ...counts, stampOf("node"), store.omissions().join()];
+    const standing = collector.isFetching ? undefined : this.#standing.of(inputs);
+    if (standing !== undefined) {
+      collector.refreshStore();
+      return { ...standing, collectedAtMs: store.completeAtMs, storeAtMs: store.confirmedAtMs };
+    }
+    collector.collect();
+    const survey = await surveyCluster(node, collector);
+    this.#standing.keep(inputs, survey);
+    return survey;
   }
 
   #withToldOmissions(survey: Survey): Survey {
