@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
@@ -74,3 +74,18 @@ test("nodes join during faults, and two instances never answer", () => {
     expect(ann.worker?.isUp ?? false).toBe(false);
   });
 }, SOAK_LIMIT_MS);
+
+test("the only member lets the lease of its data lapse, and gets one for the same worker when nodes join", () => {
+  const { world, ann } = alone({ firstRelease: "good", older: [], settings: { copies: 3 } });
+  world.until(() => world.store.key === undefined, "the lease is renewed");
+  const { worker } = ann;
+  using answer = spyOn(world.store, "answer");
+  world.run(2 * LEASE_MS);
+  expect(answer).not.toHaveBeenCalled();
+
+  expect([world.join(JOIN_MS_MAX), world.join(JOIN_MS_MAX)]).toEqual([true, true]);
+  world.until(() => ann.platter.state?.reservation === undefined, "the data stays reserved");
+  world.run(LEASE_MS);
+  expect(world.serving?.worker === worker).toBe(true);
+  failOver(world, ann);
+});

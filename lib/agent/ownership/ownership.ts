@@ -324,7 +324,11 @@ export class Ownership implements FleetLeases {
       this.#lone.keepFence(service, this.#chosen.get(service));
       need = this.#lone.needOf(service, this.#chosen.get(service));
     } else if (need.kind !== "as before") loneFences.set(service, undefined);
-    if (need.kind !== "as before") leases.exempt(service, need.kind === "exempt" ? need.exemption : undefined);
+    if (need.kind === "as before") return;
+    if (need.kind !== "exempt") return leases.exempt(service, undefined);
+    // Such data stays reserved until a further node has a copy, and that is time enough to get a lease again.
+    const letsLapse = need.exemption.isAlone && this.ports.isAlone() === true;
+    leases.exempt(service, { ...need.exemption, letsLapse });
   }
 }
 

@@ -5,6 +5,8 @@ export interface Exemption {
   readonly fence: number;
   /** Whether the worker may confirm its writes by itself. */
   readonly isAlone: boolean;
+  /** Whether the lease is left to expire, because no other node exists that could ask for it. @default false */
+  readonly letsLapse?: boolean;
 }
 
 /** "held": the store has recently renewed this node's lease. "enforced": no worker can outlive that lease, either. */

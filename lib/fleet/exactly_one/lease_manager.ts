@@ -1,4 +1,13 @@
-import { CellError, holdsWithin, LEASE_MS, Notifier, SECOND, toCellError, withReason } from "../../base/mod.ts";
+import {
+  CellError,
+  holdsWithin,
+  LEASE_MS,
+  Notifier,
+  SECOND,
+  succeeds,
+  toCellError,
+  withReason,
+} from "../../base/mod.ts";
 import { hungDiskOf, PermitFile } from "../../host/home/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../store/client/mod.ts";
@@ -83,6 +92,8 @@ export class LeaseManager {
   exempt(service: string, exemption: Exemption | undefined): void {
     const entry = this.#entries.get(service);
     if (entry === undefined) return;
+    // A lapsing lease has no periodic step that would notice a deleted permit. This call precedes each worker's start.
+    if (exemption?.letsLapse) succeeds(() => entry.slot.restore());
     if (entry.renewer.exempt(exemption, bootMs())) this.#schedule(service, entry, 0);
   }
 

@@ -140,6 +140,12 @@ export class LeaseRenewer {
     return leaseTiming(this.#leaseMs).drainBeforeMs;
   }
 
+  /** Whether the store is not asked, as if it were silent. A lease that is given up is still revoked. */
+  get #isLapsing(): boolean {
+    return this.#exemption?.letsLapse === true && this.isWanted && this.#permit !== undefined &&
+      this.#spent === undefined;
+  }
+
   /** Whether the renewal that `renewEarly` asked for is still outstanding. */
   get owesRenewal(): boolean {
     return this.#permit !== undefined && this.#permit.untilMs < this.#renewFromMs + OWNER_SHARE * this.#leaseMs;
@@ -151,18 +157,19 @@ export class LeaseRenewer {
   }
 
   /**
-   * Begins, changes or ends an exemption. Writes the permit at once, and returns whether it has changed. A worker whose
+   * Begins, changes or ends an exemption. Writes the permit at once, and returns whether `next` is due. A worker whose
    * exemption ends without a lease only has the time to drain.
    */
   exempt(exemption: Exemption | undefined, nowMs: number): boolean {
     const before = this.#permit;
+    const wasLapsing = this.#isLapsing;
     this.#exemption = exemption;
     if (exemption !== undefined) this.#writeExempt();
     else if (before?.untilMs === ENDLESS_MS) {
       this.#write({ ...before, untilMs: Math.max(this.#leasedUntilMs, nowMs + this.#drainMs) });
       this.renewEarly(nowMs);
     }
-    return this.#permit !== before;
+    return this.#permit !== before || wasLapsing !== this.#isLapsing;
   }
 
   stateAt(nowMs: number): LeaseState {
@@ -172,7 +179,7 @@ export class LeaseRenewer {
 
   /** When `next` has something to do, or `fenceAt` changes. */
   nextAtMs(nowMs: number): number {
-    const askAtMs = this.#sent !== undefined || this.isOver ? Infinity : this.#dueAtMs;
+    const askAtMs = this.#sent !== undefined || this.isOver || this.#isLapsing ? Infinity : this.#dueAtMs;
     if (this.#permit === undefined) return askAtMs;
     if (!this.isWanted) return Math.min(askAtMs, this.#vacateAtMs);
     const drainAtMs = this.#permit.untilMs - this.#drainMs;
@@ -198,7 +205,7 @@ export class LeaseRenewer {
     }
     // A killed worker keeps its lock while it waits for a drive. Its lease has to expire, or no other node could take over.
     if (this.isWorkerStuck && !this.isWanted && this.#permit !== undefined) this.#dueAtMs = nowMs + RETRY_MS;
-    if (this.#sent !== undefined || this.isOver || nowMs < this.#dueAtMs) return undefined;
+    if (this.#sent !== undefined || this.isOver || this.#isLapsing || nowMs < this.#dueAtMs) return undefined;
     const request = this.#dueRequest(nowMs);
     this.#exchangeMs = undefined;
     this.#sent = { request, atMs: nowMs };

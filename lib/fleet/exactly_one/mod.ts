@@ -28,6 +28,7 @@
  * **An exemption.** While no other node may take over, the permit has no deadline and needs no store. The agent still
  * keeps the lease whenever the store answers, so that the exemption can end without a restart. The worker keeps its
  * fence even if that lease is a later one. A key without a lease would block an agent of an earlier version forever.
+ * Only the lease of data on a cluster of one is left to expire, so that an idle service costs no requests.
  *
  * **Invariants**, checked in simulated partitions against the real Raft and store (`testing/`): no two workers live at
  * the same time; a worker's fence is never below an earlier worker's, and is higher if it runs on another node; after a
