@@ -1,4 +1,14 @@
-import { answerWithin, CellError, MINUTE, MS, nameList, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  alignedDelayMs,
+  answerWithin,
+  CellError,
+  MINUTE,
+  MS,
+  nameList,
+  Notifier,
+  SECOND,
+  toCellError,
+} from "../../base/mod.ts";
 import {
   Backup,
   type BackupPlace,
@@ -11,6 +21,7 @@ import {
   type Secrets,
   type Variables,
 } from "../../data/backup/mod.ts";
+import { REST_MS_MAX } from "../../data/capture/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
 import { BackupLagFile, storedLagSinceMs } from "./backup_lag_file.ts";
@@ -73,7 +84,7 @@ export class OwnedBackup {
     private readonly secrets: SecretsSource,
     private readonly log: (line: string) => void,
   ) {
-    repeatAligned(SECOND, this.#ending.signal, () => void this.#tick());
+    void this.#run();
   }
 
   /** The state of the backup; null if neither the service nor the cluster has one. */
@@ -166,6 +177,26 @@ export class OwnedBackup {
     const storedAtMs = this.#backup?.storedAtMs;
     if (storedAtMs === undefined) lag?.note(lag.firstSinceMs);
     else lag?.note(Date.now() - storedAtMs > this.#behindMsMax || this.#backup!.hasLostPlace ? storedAtMs : undefined);
+  }
+
+  /** Ticks once a second, except while the backup of a resting folder has nothing to do. */
+  async #run(): Promise<void> {
+    const { signal } = this.#ending;
+    const woken = new Notifier();
+    const pause = (ms: number): Promise<void> => woken.after(woken.count, signal, ms);
+    for (;;) {
+      await pause(alignedDelayMs(SECOND));
+      const { rest } = this.owned.capture;
+      // The capture is woken when the place changes, or when there is a first one.
+      const hasNoPlace = this.#opened === undefined && this.#error === undefined;
+      const idleMs = hasNoPlace ? REST_MS_MAX : this.#backup?.idleMs ?? 0;
+      if (rest !== undefined && idleMs > SECOND) {
+        void rest.ended.then(() => woken.notify());
+        await pause(idleMs);
+      }
+      if (signal.aborted) return;
+      void this.#tick();
+    }
   }
 
   async #tick(): Promise<void> {

@@ -76,6 +76,11 @@ export class DataLeases extends Ownership {
     });
   }
 
+  override review(service?: string): void {
+    super.review(service);
+    this.node?.wake(service);
+  }
+
   override isInUse(service: string): boolean {
     return this.#longCalls.isBusy(service, performance.now()) || super.isInUse(service);
   }

@@ -37,6 +37,7 @@ import type { DataOptions } from "./data_options.ts";
 import { dataFindings, type LocalCopy, nodeDataStatus, ownedDataOf, uncopiedStatus } from "./data_status.ts";
 import { EventsBackup } from "./events_backup.ts";
 import { imageVolumesOf } from "./image_volumes.ts";
+import { STORE } from "../../store/client/mod.ts";
 import { RaftRecords } from "./raft_records.ts";
 import { StoppedData } from "./stopped_data.ts";
 import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
@@ -71,6 +72,7 @@ export class DataNode implements DataApi {
     this.uncopied = new UncopiedFolders(options, this.transfers, (service) => this.#isCopy(service));
     this.events = new EventsBackup(options);
     this.#stopped = new StoppedData(options, ownership);
+    this.#followRecords();
     this.peers = new CopyPeers(
       options.cluster,
       (service) => (this.#copies.get(service) ?? this.#required(service)).replica.follower,
@@ -87,7 +89,14 @@ export class DataNode implements DataApi {
   followBackup(): void {
     const { supervisor } = this.options.local;
     const signal = AbortSignal.any([this.#closed.signal, this.options.fleet().ended]);
-    repeatAligned(REVIEW_MS, signal, () => supervisor.attempt("backing the folders up", () => this.backupProgress()));
+    repeatAligned(REVIEW_MS, signal, () => supervisor.attempt("backing the folders up", () => this.#beginBackups()));
+  }
+
+  /** Has the owner and the backup of a service, or of all, look at their surroundings again; see `Capture.wake`. */
+  wake(service?: string): void {
+    for (const name of service === undefined ? this.#copies.keys() : [service]) {
+      this.#copies.get(name)?.replica.owner?.capture.wake();
+    }
   }
 
   /** Begins the backups that are missing, and returns how far each folder of this node is in the cluster's backup. */
@@ -275,6 +284,27 @@ export class DataNode implements DataApi {
     this.events.close();
     for (const { replica } of this.#copies.values()) replica.close();
     this.#records.close();
+  }
+
+  #beginBackups(): void {
+    for (const copy of this.#copies.values()) this.#stopped.review(copy);
+    this.uncopied.review();
+    this.events.review();
+  }
+
+  /** Wakes the idle services for the changes of records that cause no `Ownership.review`. */
+  #followRecords(): void {
+    const { fleet, places } = this.options;
+    // A store that has restarted may have been restored, and lack the owners' records.
+    const onStatus = (service: string): void => this.wake(service === STORE ? undefined : service);
+    let placeId: string | undefined;
+    const onPlace = (): void => {
+      const before = placeId;
+      placeId = places().ofService("")?.id;
+      if (placeId !== before) this.wake();
+    };
+    fleet().subscribe({ onStatus, onExtension: () => queueMicrotask(onPlace) });
+    onPlace();
   }
 
   #resumeCopies(): void {

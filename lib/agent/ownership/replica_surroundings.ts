@@ -35,6 +35,7 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       Math.max(0, ...otherCopies(service, placement()).map(({ state, epoch }) => state === "owner" ? epoch : 0)),
     hasCopyElsewhere: () =>
       otherCopies(service, placement()).some(({ epoch, state }) => epoch > 0 && state !== "detached"),
+    isOnlyMember: () => ports.isAlone() === true,
     leaseState: () => leases.leaseState(service),
     fence: () => leases.fenceOf(service),
     isLeaseIdle: () => leases.isIdle(service),

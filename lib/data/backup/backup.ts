@@ -1,5 +1,5 @@
 import { DAY, HOUR, MINUTE, SECOND } from "../../base/mod.ts";
-import type { Capture } from "../capture/mod.ts";
+import type { Capture, Rest } from "../capture/mod.ts";
 import { FileTable } from "../changes/mod.ts";
 import { beginBridge } from "./bridge.ts";
 import { FolderStorage } from "./folder_storage.ts";
@@ -30,7 +30,7 @@ const CLOCK_STEP_MS = 5 * SECOND;
 
 /** The data that is backed up. */
 export interface BackupSource extends Author {
-  readonly capture: Pick<Capture, "reader">;
+  readonly capture: Pick<Capture, "reader" | "rest">;
   /** Aborts when the folder must no longer be read. Changes that were already read can still be stored. */
   readonly ended: AbortSignal;
   /** @default CONTINUOUS */
@@ -69,6 +69,8 @@ export class Backup implements Disposable {
   #writer: SegmentWriter | undefined;
   /** When the writer's last complete read of the folder began. */
   #readAtMs = 0;
+  /** The rest within which that read began, and found no change. It vouches for the time since, in place of reads. */
+  #rest: Rest | undefined;
   #clockOffsetMs = 0;
   #keepMs = 0;
   #storedSecrets: Secrets | undefined;
@@ -110,12 +112,12 @@ export class Backup implements Disposable {
 
   /** The backup has all writes from before this time. */
   get completeAtMs(): number | undefined {
-    return this.#progress.completeAtMs;
+    return this.#currentProgress().completeAtMs;
   }
 
   /** The backup has all writes from before this time, except those to the `lacking` files. */
   get storedAtMs(): number | undefined {
-    return this.#progress.storedAtMs;
+    return this.#currentProgress().storedAtMs;
   }
 
   /** The files that the newest stored state lacks, if any. */
@@ -144,6 +146,17 @@ export class Backup implements Disposable {
     );
   }
 
+  /**
+   * How long `tick` has nothing to do, unless the capture's rest ends first; 0 if that is not known. Only a healthy backup
+   * that has all of a resting folder is idle.
+   */
+  get idleMs(): number {
+    const { check, trial, proof, prune } = this.#jobs;
+    const isStored = this.#isResting && !this.#needsGeneration() && this.source.secrets === undefined;
+    if (!isStored || Object.values(this.#jobs).some(({ running, error }) => running ?? error)) return 0;
+    return Math.max(0, Math.min(check.dueMs, trial.dueMs, proof.dueMs, prune.dueMs) - performance.now());
+  }
+
   /** Starts the jobs that are due, and resolves when they have ended. Call it once a second, without awaiting it. */
   async tick(): Promise<void> {
     const { snapshot, read, upload, point, secrets, check, trial, proof, prune } = this.#jobs;
@@ -151,7 +164,7 @@ export class Backup implements Disposable {
     if (this.#needsGeneration()) snapshot.startIfDue();
     if (this.source.keepMs() < this.#keepMs && (snapshot.error ?? upload.error) !== undefined) trial.dueMs = 0;
     this.#keepMs = this.source.keepMs();
-    const writing = this.#writer === undefined ? [] : [upload, read, point, secrets, check];
+    const writing = this.#writer === undefined ? [] : [upload, ...this.#isResting ? [] : [read], point, secrets, check];
     // If snapshots fail, still verify and prune the backup: a full destination accepts no snapshot until it is pruned.
     const upkeep = this.#writer?.isBridge === false || snapshot.error !== undefined ? [trial, prune] : [];
     for (const job of [...writing, ...upkeep]) {
@@ -200,6 +213,23 @@ export class Backup implements Disposable {
   [Symbol.dispose](): void {
     this.#closed.abort();
     this.#drop(this.#writer);
+  }
+
+  get #isResting(): boolean {
+    return this.#rest !== undefined && this.#rest === this.source.capture.rest;
+  }
+
+  /** Advances the progress as far as the folder is known to have rested. */
+  #currentProgress(): Progress {
+    const [rest, writer] = [this.#rest, this.#writer];
+    if (rest === undefined || writer === undefined) return this.#progress;
+    // A clock that was set back must not leave a time in the future.
+    if (rest.untilMs > this.#readAtMs || this.#readAtMs > Date.now()) {
+      this.#readAtMs = rest.untilMs;
+      writer.noteQuiet(rest.untilMs);
+      this.#onStored(writer, rest.untilMs);
+    }
+    return this.#progress;
   }
 
   get #isDamaged(): boolean {
@@ -293,12 +323,17 @@ export class Backup implements Disposable {
     if (writer === undefined || this.source.ended.aborted || (writer.isFull && this.#jobs.upload.error !== undefined)) {
       return;
     }
+    this.#currentProgress();
+    this.#rest = undefined;
+    const { rest } = this.source.capture;
     await writer.read(this.source.ended).catch((error: unknown) => {
       if (this.#drop(writer)) throw error;
     });
     if (writer !== this.#writer) return;
     this.#readAtMs = startMs;
-    if (!writer.hasUnstored) this.#onStored(writer, startMs);
+    if (writer.hasUnstored) return;
+    this.#onStored(writer, startMs);
+    if (writer.storedLacking?.count === 0) this.#rest = rest;
   }
 
   async #upload(): Promise<void> {
@@ -329,7 +364,7 @@ export class Backup implements Disposable {
     const { count, paths } = storedLacking;
     this.#progress = count === 0
       ? { storedAtMs: timeMs, completeAtMs: timeMs }
-      : { storedAtMs: timeMs, completeAtMs: this.completeAtMs, lacking: { count, paths } };
+      : { storedAtMs: timeMs, completeAtMs: this.#progress.completeAtMs, lacking: { count, paths } };
   }
 
   /**
@@ -338,7 +373,7 @@ export class Backup implements Disposable {
    */
   async #checkPlace(): Promise<void> {
     const writer = this.#writer;
-    const progress = this.#progress;
+    const progress = this.#currentProgress();
     const [generations, isStored] = await Promise.all([this.repository.generations(), writer?.isStillStored()])
       .catch((error: unknown) => {
         this.#progress = this.#checkedProgress;
@@ -417,7 +452,7 @@ export class Backup implements Disposable {
   #drop(writer: SegmentWriter | undefined): boolean {
     if (writer !== this.#writer) return false;
     writer?.[Symbol.dispose]();
-    this.#writer = undefined;
+    this.#writer = this.#rest = undefined;
     return true;
   }
 }

@@ -42,6 +42,9 @@
  * its snapshot: the chunks of the last one, and the difference from that one's table (`snapshot_basis.ts`). Without a
  * table it reads the whole folder.
  *
+ * **An idle folder is not read.** While its capture rests, one empty batch stands for all the time that the rest has
+ * lasted. Only the check of the place and the proof go on, once a minute.
+ *
  * **A new key begins a generation with a full snapshot.** The owner may no longer have the old key, so each generation
  * leaves a mark among the adoptions that its data recognizes without it (`key_change.ts`). Other data is still refused.
  *

@@ -105,6 +105,11 @@ export class SegmentWriter implements Disposable {
     }
   }
 
+  /** Notes that a batch that began at `timeMs` would have been empty, so that no gap is recorded up to then. */
+  noteQuiet(timeMs: number): void {
+    this.#quietUntilMs = timeMs;
+  }
+
   /** Stores the batches that have been read. It can be called again after a failure. */
   async store(): Promise<void> {
     for (const untilMs = this.markedMs; this.storedMs < untilMs;) await this.#uploadNext();

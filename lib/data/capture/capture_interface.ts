@@ -56,6 +56,17 @@ export interface CaptureOptions {
   readonly log?: (line: string) => void;
 }
 
+/**
+ * A time in which a folder has no change, and in which any change would cause an event. A reader that completes a batch
+ * within it has nothing more to read until it ends.
+ */
+export interface Rest {
+  /** The folder had no change from the rest's beginning up to this time, on the wall clock. It stops at the end. */
+  readonly untilMs: number;
+  /** Resolves within a second of a change, after `Capture.wake`, and after `REST_MS_MAX`. */
+  readonly ended: Promise<void>;
+}
+
 /** Tracks the changes that a program makes to its folder. */
 export interface Capture extends Disposable {
   /** The folder's table at the start, if it was a follower's. */
@@ -72,6 +83,10 @@ export interface Capture extends Disposable {
   readonly missedFiles: readonly string[];
   /** The number of batches, of all readers, that have lacked a file. */
   readonly incompleteBatches: number;
+  /** Defined while the capture rests. The periodic jobs of the folder's service then wait for its end. */
+  readonly rest: Rest | undefined;
+  /** Ends the rest, and puts the next one off by some seconds. Call it when those jobs have something new to look at. */
+  wake(): void;
   /** Creates a reader for a copy whose contents `table` describes. The reader takes ownership of the table. */
   reader(table: FileTable, options?: ReaderOptions): ChangeReader;
   /** Makes the changes before this call durable on this machine's disk. The first call covers the whole folder. */

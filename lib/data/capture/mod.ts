@@ -28,6 +28,7 @@
  * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
  * `silent_changes.ts` finds those that have no event, in a folder without `[cell.data]`.
  * `outside_mappings.ts` finds the files that other processes may have mapped, for the batch after the program's end.
+ * `resting_folders.ts` watches the folders of idle services, whose owners and backups then have no timers.
  * `quiet_files.ts` tells a restarted agent which files it need not read.
  *
  * Reads are synchronous, because all readers share the images, descriptors and scratch buffers, and none may change them
@@ -44,7 +45,7 @@
  * the journal mode fail, and leaves commits in the log when the program closes a database in order to rename it.
  * `gap_control.ts` has the countermeasures for costly gaps.
  */
-export type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
+export type { Capture, CaptureOptions, ChangeReader, Rest, UnprotectedFile } from "./capture_interface.ts";
 export { ConfinedFolder } from "./confined_folder.ts";
 export { HEADER } from "./database_file.ts";
 export { foldLogs } from "./fold_logs.ts";
@@ -52,3 +53,4 @@ export { openCapture } from "./open_capture.ts";
 export { PreparedCapture } from "./prepared_capture.ts";
 export { QUIET_FILE } from "./quiet_files.ts";
 export { readUnwatched, unreadable } from "./read_unwatched.ts";
+export { REST_MS_MAX } from "./resting_folders.ts";

@@ -1,13 +1,21 @@
-import { alignedDelayMs, orElse, SECOND } from "../../base/mod.ts";
+import { alignedDelayMs, orElse, SECOND, succeeds } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { BackgroundCheck } from "./background_check.ts";
-import type { Capture, CaptureOptions, ChangeReader, ReaderOptions, UnprotectedFile } from "./capture_interface.ts";
+import type {
+  Capture,
+  CaptureOptions,
+  ChangeReader,
+  ReaderOptions,
+  Rest,
+  UnprotectedFile,
+} from "./capture_interface.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { isDatabase } from "./database_file.ts";
 import { DiskSync } from "./disk_sync.ts";
 import type { PathListener } from "./folder_context.ts";
 import { FolderReader } from "./folder_reader.ts";
 import { MAPPINGS_REVIEW_MS } from "./mapped_files.ts";
+import { FolderRest } from "./resting_folders.ts";
 import { runSteps, type Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import { TrackedFolder } from "./tracked_folder.ts";
@@ -26,8 +34,12 @@ const SEARCH = { paths: 5000, everyMs: 100, hurriedPaths: 2000 };
 /** The number of blocks that the background check compares in each review, which is 4 MiB a second. */
 const CHECKED_BLOCKS = 32;
 const REWATCH_MS = 60 * SECOND;
+/** How long a folder has to be without events before its capture rests. It exceeds the intervals of the reviews. */
+export const REST_AFTER_MS: number = 5 * SECOND;
 /** When `QuietFiles` are saved. A large folder's list is saved less often. */
 const SAVE = { firstMs: 10 * SECOND, everyMs: 60 * SECOND, msPerPath: 10 };
+
+type Task = "notify" | "review" | "mappings" | "search" | "rest" | "rewatch" | "save";
 
 /** Begins to follow a folder. Throws if it is missing, or at the system's limit of inotify instances. */
 export function openCapture(folder: string, options: CaptureOptions): Capture {
@@ -56,6 +68,7 @@ export class FolderCapture implements Capture, PathListener {
   /** The databases that have been written, or on which locks are held. */
   readonly #active = new Set<TrackedFile>();
   #timer: Timer | undefined;
+  #rest: FolderRest | undefined;
   #pollMs = POLL_MS_MIN;
   #events = 0;
   #overflows = 0;
@@ -66,6 +79,7 @@ export class FolderCapture implements Capture, PathListener {
     review: 0,
     mappings: 0,
     search: 0,
+    rest: performance.now() + REST_AFTER_MS,
     rewatch: performance.now() + REWATCH_MS,
     save: performance.now() + SAVE.firstMs,
   };
@@ -105,7 +119,17 @@ export class FolderCapture implements Capture, PathListener {
     return this.tracked.files.values().filter((file) => file.gapControl?.isSlow).map(({ path }) => path).toArray();
   }
 
+  get rest(): Rest | undefined {
+    return this.#rest;
+  }
+
+  wake(): void {
+    this.#dueMs.rest = performance.now() + REST_AFTER_MS;
+    this.#rest?.end();
+  }
+
   reader(table: FileTable, options?: ReaderOptions): ChangeReader {
+    this.wake();
     return new FolderReader(this.tracked, table, options);
   }
 
@@ -114,11 +138,13 @@ export class FolderCapture implements Capture, PathListener {
   }
 
   expectProgramEnd(): void {
+    this.wake();
     this.tracked.vanishedLinks.hurry();
   }
 
   async onProgramEnd({ mayMixStates = true } = {}): Promise<void> {
     const { tracked } = this;
+    this.wake();
     tracked.hasProgramEnded = true;
     tracked.mayMixStates = mayMixStates;
     if (tracked.watch.unwatched.size > 0) tracked.startOver();
@@ -132,6 +158,7 @@ export class FolderCapture implements Capture, PathListener {
   }
 
   onChange(path: string): void {
+    this.#rest?.end();
     this.#hasChanged = true;
     const file = this.tracked.files.get(path);
     if (file?.isDatabase) this.#active.add(file);
@@ -140,6 +167,7 @@ export class FolderCapture implements Capture, PathListener {
 
   [Symbol.dispose](): void {
     this.#isClosed = true;
+    this.#rest?.end();
     clearTimeout(this.#timer);
     this.tracked[Symbol.dispose]();
   }
@@ -160,10 +188,39 @@ export class FolderCapture implements Capture, PathListener {
     const isIdle = this.#events === tracked.events && this.#active.size === 0 && !tracked.vanishedLinks.isSearching;
     this.#schedule(isIdle ? 1.5 * this.#pollMs : POLL_MS_MIN);
     this.#events = tracked.events;
+    if (!isIdle || this.#hasChanged) this.#dueMs.rest = performance.now() + REST_AFTER_MS;
+    else if (this.#isDue("rest", REST_AFTER_MS)) succeeds(() => this.#restIfStill());
     if ((!this.#hasChanged && this.#overflows === tracked.overflows) || !this.#isDue("notify", NOTIFY_MS)) return;
     this.#hasChanged = false;
     this.#overflows = tracked.overflows;
     this.notify();
+  }
+
+  /** Begins a rest, unless something is pending or a file could change without an event. Throws like a batch. */
+  #restIfStill(): void {
+    const { tracked, tracked: { folder, mappable, mapped, watch } } = this;
+    const isPolled = tracked.silentChanges !== undefined || tracked.writeLogs.isOn || watch.unwatched.size > 0;
+    if (isPolled || tracked.hasProgramEnded || tracked.unsettled.size > 0 || !tracked.vanishedLinks.isSettled) return;
+    const sinceMs = Date.now();
+    folder.assertPresent();
+    mappable.expire();
+    mapped.addNew();
+    mapped.findPastWrites();
+    tracked.drain();
+    const mayBeMapped = (path: string): boolean => {
+      const file = tracked.files.get(path);
+      return file?.stamp !== undefined && !file.isDatabase;
+    };
+    const hasChanged = this.#hasChanged || this.#events !== tracked.events || this.#overflows !== tracked.overflows;
+    if (hasChanged || mapped.files.size > 0 || !mappable.hasNone(mayBeMapped)) return;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    mappable.onOpen = () => this.wake();
+    const onEnd = (): void => {
+      this.#rest = mappable.onOpen = undefined;
+      this.#schedule(POLL_MS_MIN);
+    };
+    this.#rest = new FolderRest({ eventsFd: watch.fd, assertPresent: () => folder.assertPresent(), onEnd }, sinceMs);
   }
 
   *#keepUp(): Steps {
@@ -207,7 +264,7 @@ export class FolderCapture implements Capture, PathListener {
     if (isDatabase(file.fd()) || file.writer.check(file.fd()) === "closed") this.tracked.announce(file.path);
   }
 
-  #isDue(task: "notify" | "review" | "mappings" | "search" | "rewatch" | "save", intervalMs: number): boolean {
+  #isDue(task: Task, intervalMs: number): boolean {
     if (performance.now() < this.#dueMs[task]) return false;
     this.#dueMs[task] = performance.now() + intervalMs;
     return true;

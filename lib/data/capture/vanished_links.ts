@@ -48,6 +48,12 @@ export class VanishedLinks implements Disposable {
     return this.#remaining.length > 0;
   }
 
+  /** Whether a batch has nothing to compare. */
+  get isSettled(): boolean {
+    return !this.isSearching && !this.isOverdue && !this.#owesSearch && this.#reasons === 0 &&
+      this.#openInodes.size === 0;
+  }
+
   /** Speeds the search up, because the batch after the program's end has to wait for its rest. */
   hurry(): void {
     if (this.isHurried) return;

@@ -1,7 +1,7 @@
 import { alignedDelayMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { dataPolicy } from "../../package/data_policy/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
-import type { Capture } from "../capture/mod.ts";
+import { type Capture, REST_MS_MAX } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
@@ -104,12 +104,26 @@ export class Owner implements LinkOwner {
   }
 
   /**
+   * Returns how long a loop that watches this owner may wait on `woken`. That is `usualMs`, unless the only node of a
+   * cluster has nothing to do for a folder at rest. The rest's end then notifies `woken`.
+   */
+  pauseMs(usualMs: number, woken: Notifier): number {
+    const { capture: { rest }, ports } = this;
+    if (rest === undefined || this.links.size > 0 || !ports.isOnlyMember()) return usualMs;
+    const isPending = this.#waiters.length > 0 || this.#possible.length > 1 || this.#ownError !== undefined;
+    if (isPending || !this.#reservation.current?.isAlone || !this.#reservation.isPublished) return usualMs;
+    void rest.ended.then(() => woken.notify());
+    return REST_MS_MAX;
+  }
+
+  /**
    * Resolves when every write from before this call is confirmed. Throws FAILED_PRECONDITION after `timeoutMs`, or
    * later if a long batch is still being read or sent.
    */
   sync(timeoutMs: number = SYNC_MS_MAX): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return reject(notOwner());
+      this.capture.wake();
       this.#waiters.push({
         ticket: this.nextTicket(),
         untilMs: this.ports.clock.steadyMs() + timeoutMs,
@@ -248,7 +262,7 @@ export class Owner implements LinkOwner {
       void this.#syncOwn(isMoving);
       this.#confirm();
       this.#failOverdue();
-      await clock.wait(alignedDelayMs(REVIEW_MS, clock.steadyMs()), this.#woken, seen);
+      await clock.wait(this.pauseMs(alignedDelayMs(REVIEW_MS, clock.steadyMs()), this.#woken), this.#woken, seen);
     }
   }
 

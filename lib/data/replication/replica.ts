@@ -277,7 +277,7 @@ export class Replica {
       case "claim":
         return await this.#claim(effect.basis, effect.fence, turn);
       case "wait":
-        return await ports.clock.wait(OWNER_POLL_MS, this.#woken, seen);
+        return await ports.clock.wait(this.owner!.pauseMs(OWNER_POLL_MS, this.#woken), this.#woken, seen);
       case "release":
         if (effect.cause === "later owner") this.owner!.onLaterEpoch();
         if (effect.cause === "full disk") ports.log("this node's disk is full, so another node takes over");

@@ -9,6 +9,7 @@ const PUBLISH_MS = 4 * SECOND;
 /** Keeps an owner's reservation on its disk, and the store's record equal to it whenever the store answers. */
 export class ReservationWriter {
   #publishAtMs = 0;
+  #published: Reservation | undefined;
   #copiedChecksums: Reservation["copiedChecksums"];
   readonly #mutex = new KeyedMutex();
 
@@ -19,6 +20,11 @@ export class ReservationWriter {
 
   get current(): Reservation | undefined {
     return this.ports.disk.state?.reservation;
+  }
+
+  /** Whether the store had the current reservation when it was last asked. */
+  get isPublished(): boolean {
+    return this.#published !== undefined && this.#published === this.current;
   }
 
   /** See `Reservation.copiedChecksums`. It changes before the disk does. */
@@ -66,11 +72,14 @@ export class ReservationWriter {
    */
   async publish(): Promise<number | undefined> {
     const { ports: { store }, current: before } = this;
+    this.#published = undefined;
     const stored = await store.read();
     if (before === undefined || this.current !== before) return undefined;
     if (!isStillReserved(stored, before.record)) return void this.onLost();
     const record = { ...before.record, store: this.storeId = stored.store };
-    return isSame(record, stored.record) ? stored.revision : await store.swap(stored.revision, record);
+    const revision = isSame(record, stored.record) ? stored.revision : await store.swap(stored.revision, record);
+    if (revision !== undefined) this.#published = before;
+    return revision;
   }
 
   async #write(reservation: Reservation | undefined): Promise<void> {

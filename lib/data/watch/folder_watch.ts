@@ -40,6 +40,11 @@ export class FolderWatch implements Disposable {
     private readonly mappable: MappableFiles | undefined,
   ) {}
 
+  /** The descriptor that is readable while an event is pending. */
+  get fd(): number {
+    return this.#inotify.fd;
+  }
+
   /** Delivers the pending events. Events in new folders are complete only once `listNext` returns false. */
   drain(): void {
     this.#inotify.drain(this.#dispatch);

@@ -28,6 +28,8 @@ type State = "opened" | "finished" | "mappable" | "absent";
  * So each opened file is a *candidate*, until checking the candidates has taken as long as a listing.
  */
 export class MappableFiles implements Disposable {
+  /** Called when a file is opened that may be a candidate. */
+  onOpen: (() => void) | undefined;
   readonly #events = new OpenEvents((path, mask) => this.#onEvent(path, mask));
   readonly #states = new Map<string, State>();
   readonly #databases = new Map<string, true>();
@@ -52,12 +54,22 @@ export class MappableFiles implements Disposable {
 
   /** Returns the paths of all mappable files, and of some others. */
   candidates(): string[] {
-    this.#events.drain();
+    OpenEvents.drain();
     this.#isJustListed = false;
     if (this.#creditMs < 0 || this.#hasUnwatchedFolder) this.#list();
     if (this.#states.size === 0) return [];
     for (const state of this.#states.values()) if (state !== "mappable") this.#creditMs -= CHECK_MS;
     return [...this.#states.keys()];
+  }
+
+  /** Makes the next call of `candidates` check the doubtful ones with a listing. */
+  expire(): void {
+    if (this.#states.values().some((state) => state !== "mappable")) this.#creditMs = -Infinity;
+  }
+
+  /** Whether opens are reported, and no candidate `matters`. */
+  hasNone(matters: (path: string) => boolean): boolean {
+    return !this.#hasUnwatchedFolder && this.#creditMs !== -Infinity && !this.#states.keys().some(matters);
   }
 
   /** Whether a candidate is open for reading and writing. It may cost a listing. */
@@ -86,6 +98,7 @@ export class MappableFiles implements Disposable {
   }
 
   #onEvent(path: string, mask: number): void {
+    if (this.onOpen !== undefined && (mask & IN.OVERFLOW || !this.ignores(path))) this.onOpen();
     const state = this.#states.get(path);
     if (mask & IN.OVERFLOW || (state === undefined && this.#states.size >= CANDIDATES_MAX)) this.#creditMs = -Infinity;
     else if (!(mask & IN.OPEN)) this.#note(path, "finished");

@@ -6,5 +6,6 @@
 export { FolderWatch, FOUND, isGone, type OpenFolder } from "./folder_watch.ts";
 export { CLOCK_TICK_MS, MappableFiles } from "./mappable_files.ts";
 export { MappingWatch } from "./mapping_watch.ts";
+export { OpenEvents } from "./open_events.ts";
 export * from "./path_filter.ts";
 export { WriteWatch } from "./write_watch.ts";

@@ -34,6 +34,8 @@ export interface ReplicaSurroundings {
   reportedEpoch(): number;
   /** Whether another node, alive or not, has last reported a copy. */
   hasCopyElsewhere(): boolean;
+  /** Whether the cluster has no other node. When that ends, call `Capture.wake`. */
+  isOnlyMember(): boolean;
   /** Returns the fencing token, or undefined if this node neither holds the lease nor is exempt from it. */
   fence(): number | undefined;
   leaseState(): LeaseState;

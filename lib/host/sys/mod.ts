@@ -81,7 +81,7 @@ export { createSharedMemory, openSharedMemory } from "./memory/shared_memory.ts"
 export type { SharedMemory, SharedMemoryHandle } from "./memory/mapped_memory.ts";
 export { exitAtOnce } from "./process/exit_at_once.ts";
 export { execute, inheritable, releaseSignals } from "./process/execve.ts";
-export { isHungUp, isReadableWithin } from "./files/poll_descriptor.ts";
+export { isHungUp, isReadableWithin, readableAmong } from "./files/poll_descriptor.ts";
 export { jsonIfReadable, namesIfPresent, namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";
 export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_mark.ts";
 export { reapChild, reapChildren } from "./process/reap_children.ts";

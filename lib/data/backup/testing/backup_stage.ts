@@ -42,6 +42,7 @@ export function eachWithBackup() {
       dataId,
       epoch,
       capture: {
+        rest: undefined,
         reader: (table: FileTable) =>
           Object.defineProperty(capture.reader(table), "lacking", {
             get: () => unprotected.map((path) => ({ path, reason: "it is open" })),

@@ -149,6 +149,8 @@ export class SimulatedDisk implements CopyDisk {
         missedFiles: [],
         skewedDatabases: [],
         incompleteBatches: 0,
+        rest: undefined,
+        wake: () => {},
         reader: (table) => this.#reader(table),
         syncToDisk: () => this.#write(() => this.platter.sync()),
         expectProgramEnd: () => {},

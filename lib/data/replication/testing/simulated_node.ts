@@ -166,6 +166,7 @@ export class SimulatedNode {
       reportedEpoch: () => 0,
       leaseState: () => this.#fence === undefined ? "none" : "enforced",
       hasCopyElsewhere: () => world.nodes.some((node) => node !== this && node.platter.state?.role === "follower"),
+      isOnlyMember: () => false,
       isLeaseIdle: () => this.#permit === undefined,
       isRunning: () => this.worker !== undefined,
       onOwner: () => pause,

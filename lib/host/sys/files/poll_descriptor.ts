@@ -28,6 +28,18 @@ export function isReadableWithin(fd: number, timeoutMs: number): boolean {
   return false;
 }
 
+/** Returns the indexes of the descriptors from which reading would not wait; all of them if the kernel cannot tell. */
+export function readableAmong(fds: readonly number[]): number[] {
+  const question = new DataView(new ArrayBuffer(fds.length * POLLFD_BYTES));
+  fds.forEach((fd, index) => {
+    question.setInt32(index * POLLFD_BYTES, fd, true);
+    question.setInt16(index * POLLFD_BYTES + ASKED_AT, POLL_READABLE, true);
+  });
+  const count = fds.length === 0 ? 0 : libc().poll(new Uint8Array(question.buffer), fds.length, 0);
+  if (count === 0) return [];
+  return [...fds.keys()].filter((index) => count < 0 || question.getInt16(index * POLLFD_BYTES + FOUND_AT, true) !== 0);
+}
+
 /** Whether a small write to `fd` would not wait. */
 export function isWritable(fd: number): boolean {
   return poll(fd, POLL_WRITABLE, 0) !== 0;

@@ -1,0 +1,104 @@
+/** The clocks stand 5 ms before a full second, so that all aligned timers fire after that time, again and again. */
+import { afterEach, expect, spyOn, test as anyTest } from "bun:test";
+import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { SECOND } from "../../base/mod.ts";
+import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
+import { Backup, Repository } from "../../data/backup/mod.ts";
+import { type Capture, openCapture } from "../../data/capture/mod.ts";
+import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../package/mod.ts";
+import { NO_SECRETS, OwnedBackup } from "./backups.ts";
+
+const test = anyTest.skipIf(process.platform !== "linux");
+const wall = eachAtTime(Date.UTC(2026, 0));
+const steady = eachOnSteadyClock();
+let root: string, folder: string, opened: AsyncDisposableStack;
+afterEach(() => opened.disposeAsync());
+eachInFolder((made) => {
+  [root, folder, opened] = [made, join(made, "data"), new AsyncDisposableStack()];
+  for (const name of ["data", "meta", "place"]) mkdirSync(join(root, name));
+  steady.nowMs = Math.ceil(steady.nowMs / SECOND) * SECOND + SECOND - 5;
+});
+
+/** Lets one second pass on the clocks, and a few real timers fire. */
+async function passSecond(): Promise<void> {
+  wall.nowMs += SECOND;
+  steady.nowMs += SECOND;
+  await new Promise((resolve) => setTimeout(resolve, 10));
+}
+
+async function passUntil(holds: () => unknown): Promise<void> {
+  while (!holds()) await passSecond();
+}
+
+function capture(): Capture {
+  return opened.use(openCapture(folder, { exclude: () => [], pids: () => [process.pid], onChange: () => {} }));
+}
+
+/** Returns a backup in the cluster's place that has stopped ticking. */
+async function idleBackup(capture: Capture): Promise<OwnedBackup> {
+  const place = join(root, "place");
+  const open = async (): Promise<Repository> => {
+    const { storage, key } = await Repository.open(place, { [BACKUP_KEY_SECRET]: "the key of these tests" });
+    // Like the cluster's storage, this one is no `FolderStorage`, whose place would be checked more often.
+    const plain = Object.fromEntries(
+      (["put", "get", "has", "list", "remove"] as const).map((name) => [name, storage[name].bind(storage)]),
+    );
+    return new Repository(place, plain as unknown as typeof storage, key, "service");
+  };
+  const owned = {
+    ...{ service: "shop", dataId: "shop", epoch: 1, folder, capture, metaFolder: join(root, "meta") },
+    ended: new AbortController().signal,
+    settings: defaultDataSettings,
+    mayPrune: () => true,
+    clusterPlace: () => ({ place, id: "first", open }),
+  };
+  const backup = new OwnedBackup(owned, () => ({}), NO_SECRETS, () => {});
+  opened.defer(() => backup.end().then(() => backup.lastUpload));
+  await backup.flushed();
+  using tick = spyOn(Backup.prototype, "tick");
+  for (let quietSeconds = 0; quietSeconds < 3; tick.mockClear()) {
+    await passSecond();
+    quietSeconds = capture.rest !== undefined && tick.mock.calls.length === 0 ? quietSeconds + 1 : 0;
+  }
+  return backup;
+}
+
+test("the backup of a resting folder stays complete without ticks, and a later write leaves no gap", async () => {
+  writeFileSync(join(folder, "old"), "1");
+  const backup = await idleBackup(capture());
+  using tick = spyOn(Backup.prototype, "tick");
+  const laterMs = wall.nowMs + 15 * SECOND;
+  await passUntil(() => backup.status!.completeAt!.getTime() >= laterMs);
+  expect([tick.mock.calls.length, backup.status!.problem]).toEqual([0, null]);
+
+  using write = spyOn(Repository.prototype, "write");
+  const writtenMs = ++wall.nowMs;
+  writeFileSync(join(folder, "new"), "2");
+  await passUntil(() => backup.status!.completeAt!.getTime() > writtenMs);
+  expect(write.mock.calls.map(([name]) => name.split("/").at(-1))).toEqual([expect.stringMatching(/^0-\d+$/)]);
+});
+
+test("a folder does not rest while its program could map a file", async () => {
+  const path = join(folder, "table");
+  writeFileSync(path, "1");
+  const tracked = capture();
+  await idleBackup(tracked);
+  const { ended } = tracked.rest!;
+  const fd = openSync(path, "r+");
+  await ended;
+  for (let seconds = 0; seconds < 12; seconds++) await passSecond();
+  expect(tracked.rest).toBeUndefined();
+  closeSync(fd);
+  await passUntil(() => tracked.rest);
+});
+
+test("a rest ends when its folder is replaced, and vouches for no later time", async () => {
+  const tracked = capture();
+  await passUntil(() => tracked.rest);
+  const rest = tracked.rest!;
+  renameSync(folder, join(root, "away"));
+  const untilMs = wall.nowMs + 10 * SECOND;
+  await passUntil(() => tracked.rest === undefined && wall.nowMs > untilMs);
+  expect(rest.untilMs).toBeLessThan(untilMs);
+});
