@@ -3,6 +3,7 @@ import type { Case } from "../../harness/mod.ts";
 import { calls } from "./calls.ts";
 import { defaultPragmas } from "./default_pragmas.ts";
 import { FAILOVER_CASES } from "./failover.ts";
+import { idleServices } from "./idle_services.ts";
 import { KEY_CASES } from "./keys.ts";
 import { LINE_CASES } from "./line.ts";
 import { MANY_FILES_CASES } from "./many_files.ts";
@@ -26,5 +27,6 @@ export const DATA_CASES: readonly Case[] = process.platform === "linux"
     upload,
     ...POSTGRES_CASES,
     nodeAtRest,
+    idleServices,
   ]
   : [];
