@@ -4,6 +4,7 @@ import { calls } from "./calls.ts";
 import { defaultPragmas } from "./default_pragmas.ts";
 import { FAILOVER_CASES } from "./failover.ts";
 import { FILE_MEMORY_CASES } from "./file_memory.ts";
+import { idleServices } from "./idle_services.ts";
 import { KEY_CASES } from "./keys.ts";
 import { LINE_CASES } from "./line.ts";
 import { MANY_FILES_CASES } from "./many_files.ts";
@@ -30,5 +31,6 @@ export const DATA_CASES: readonly Case[] = process.platform === "linux"
     upload,
     ...POSTGRES_CASES,
     nodeAtRest,
+    idleServices,
   ]
   : [];

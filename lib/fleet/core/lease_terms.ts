@@ -5,6 +5,8 @@ export interface Exemption {
   readonly fence: number;
   /** Whether the worker may confirm its writes by itself. */
   readonly isAlone: boolean;
+  /** Whether the lease is left to expire, because no other node exists that could ask for it. @default false */
+  readonly letsLapse?: boolean;
 }
 
 /** "held": the store has recently renewed this node's lease. "enforced": no worker can outlive that lease, either. */
@@ -32,6 +34,8 @@ export interface ReplicaSurroundings {
   reportedEpoch(): number;
   /** Whether another node, alive or not, has last reported a copy. */
   hasCopyElsewhere(): boolean;
+  /** Whether the cluster has no other node. When that ends, call `Capture.wake`. */
+  isOnlyMember(): boolean;
   /** Returns the fencing token, or undefined if this node neither holds the lease nor is exempt from it. */
   fence(): number | undefined;
   leaseState(): LeaseState;
