@@ -1,12 +1,12 @@
 import { Database } from "bun:sqlite";
-import { closeSync, existsSync, fdatasync, fdatasyncSync, openSync, statSync } from "node:fs";
+import { close, closeSync, existsSync, fdatasync, fdatasyncSync, openSync, statSync } from "node:fs";
 import { promisify } from "node:util";
-import { ownedFile } from "../../host/sys/mod.ts";
 
 /** With all databases open and busy, their logs take 1 GiB of disk. */
 const LOG_PAGES_MAX = 256;
 
 const syncData = promisify(fdatasync);
+const closeFile = promisify(close);
 
 /**
  * The open database of a key.
@@ -60,14 +60,19 @@ export class KeyFile {
     if (this.#state !== "merged" && !statSync(`${this.path}-wal`, { throwIfNoEntry: false })?.size) {
       return this.#release();
     }
-    using log = ownedFile(openSync(`${this.path}-wal`, "r"));
-    await Promise.all([syncData(log.fd), syncFolder()]);
-    if (isInterrupted()) return;
-    this.#fd ??= openSync(this.path, "r");
-    this.#state = "merged";
-    this.database.run("PRAGMA synchronous = OFF; PRAGMA wal_checkpoint(PASSIVE)");
-    await syncData(this.#fd);
-    if (!isInterrupted()) this.#release();
+    const logFd = openSync(`${this.path}-wal`, "r");
+    try {
+      await Promise.all([syncData(logFd), syncFolder()]);
+      if (isInterrupted()) return;
+      this.#fd ??= openSync(this.path, "r");
+      this.#state = "merged";
+      this.database.run("PRAGMA synchronous = OFF; PRAGMA wal_checkpoint(PASSIVE)");
+      await syncData(this.#fd);
+      if (!isInterrupted()) this.#release();
+    } finally {
+      // The last close of the deleted log frees its blocks, and may wait for the drive to discard them.
+      await closeFile(logFd);
+    }
   }
 
   /** Closes the database at once, with SQLite's own syncs. */
