@@ -1,7 +1,7 @@
 import type { Ignore, Options } from "ignore";
 import { constants, existsSync, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
-import { KEYS_FOLDER, RUNS_FILE } from "../../host/home/mod.ts";
+import { KEY_DATABASE_SUFFIX, KEYS_FOLDER, RUNS_FILE } from "../../host/home/mod.ts";
 import { systemPath } from "../../host/sys/file_events/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
 
@@ -33,6 +33,11 @@ export function databaseOf(path: string): string | undefined {
 /** Whether a path is within the folder of `keyedDatabase`. It is replicated regardless of the user's `exclude` patterns. */
 export function isKeyPath(path: string): boolean {
   return path.startsWith(KEYS_FOLDER) && path[KEYS_FOLDER.length] === "/";
+}
+
+/** Whether a path names the database of a key, which needs no look at the file to be known as one. */
+export function isKeyDatabase(path: string): boolean {
+  return isKeyPath(path) && path.endsWith(KEY_DATABASE_SUFFIX);
 }
 
 /** Whether a path is one of Cell's own files, or a cache that is known by its name. Each node has its own. */

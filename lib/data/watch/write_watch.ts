@@ -3,7 +3,7 @@ import { orElse, SECOND, setBounded } from "../../base/mod.ts";
 import { folderOf, IN, systemPath } from "../../host/sys/file_events/mod.ts";
 import { FolderWatch, FOUND, type OpenFolder } from "./folder_watch.ts";
 import { MappedWriteWatch } from "./mapped_write_watch.ts";
-import { databaseOf, PathFilter } from "./path_filter.ts";
+import { databaseOf, isKeyDatabase, PathFilter } from "./path_filter.ts";
 import { UnsyncedPaths } from "./unsynced_paths.ts";
 
 const CLOSED_FILES_MAX = 4096;
@@ -95,7 +95,7 @@ export class WriteWatch implements Disposable {
     if (database !== undefined) {
       // A read-only connection also creates, closes and removes the `-wal` and `-shm` files.
       if (mask & (IN.MODIFY | IN.MOVED_TO) && path.endsWith("-wal")) return true;
-      if (this.#stat(database)?.isFile()) return false;
+      if (isKeyDatabase(database) || this.#stat(database)?.isFile()) return false;
     }
     if (!(mask & IN.CLOSE_WRITE)) {
       this.#closed.delete(path);

@@ -119,6 +119,11 @@ export function runDataDirectory(service: string): string {
 export const HERE_SUFFIX = ".here";
 /** The folder, in a data folder, with the database of each key. */
 export const KEYS_FOLDER = ".cell-keys";
+/**
+ * The suffix of a key's database. The number is the version of the names. It also keeps a key such as "a-wal" from naming
+ * another key's log.
+ */
+export const KEY_DATABASE_SUFFIX = ".key1";
 /** The SQLite file, in a data folder, with the runs of workflows. */
 export const RUNS_FILE = ".cell-runs";
 /** The event journal in a service's data. It has no extension, so that an `exclude` of "*.db" does not match it. */

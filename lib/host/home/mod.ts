@@ -73,6 +73,7 @@ export {
   home,
   hostedAuthorFile,
   imagesDirectory,
+  KEY_DATABASE_SUFFIX,
   KEYS_FOLDER,
   keysDirectory,
   lendingsFile,

@@ -1,7 +1,5 @@
-import { HERE_SUFFIX } from "../../host/home/mod.ts";
+import { HERE_SUFFIX, KEY_DATABASE_SUFFIX } from "../../host/home/mod.ts";
 
-/** The number is the version of the names. It also keeps a key such as "a-wal" from naming another key's log. */
-const DATABASE_SUFFIX = ".key1";
 /** Follows the name of a database that `isHashed`. The label has the key as JSON. */
 export const LABEL_SUFFIX = ".label";
 /** The folder, within the data folder, through which the agent hands a restored database to the worker. It is not copied. */
@@ -23,9 +21,9 @@ export function fileNameOf(key: string): string {
     const code = unit.charCodeAt(0);
     return code < 256 ? `%${code.toString(16).padStart(2, "0")}` : `%u${code.toString(16).padStart(4, "0")}`;
   });
-  if (escaped.length <= STEM_LENGTH_MAX) return `${escaped || "%"}${DATABASE_SUFFIX}`;
+  if (escaped.length <= STEM_LENGTH_MAX) return `${escaped || "%"}${KEY_DATABASE_SUFFIX}`;
   const hash = new Bun.CryptoHasher("sha256").update(Buffer.from(key, "utf16le")).digest("hex");
-  return `${escaped.slice(0, HASHED_PREFIX_LENGTH)}~${hash}${DATABASE_SUFFIX}`;
+  return `${escaped.slice(0, HASHED_PREFIX_LENGTH)}~${hash}${KEY_DATABASE_SUFFIX}`;
 }
 
 /** Whether a database's name is too short to hold its key. */
@@ -35,8 +33,8 @@ export function isHashed(name: string): boolean {
 
 /** Returns the key of a database; undefined for any other file. `readLabel` returns the text of a file beside it. */
 export function keyOfFileName(name: string, readLabel: (name: string) => string): string | undefined {
-  if (!name.endsWith(DATABASE_SUFFIX)) return undefined;
-  const stem = name.slice(0, -DATABASE_SUFFIX.length).replace(/^%$/, "");
+  if (!name.endsWith(KEY_DATABASE_SUFFIX)) return undefined;
+  const stem = name.slice(0, -KEY_DATABASE_SUFFIX.length).replace(/^%$/, "");
   const key: unknown = isHashed(name)
     ? JSON.parse(readLabel(name + LABEL_SUFFIX))
     : stem.replace(/%u(\w{4})|%(\w\w)/g, (_, wide, narrow) => String.fromCharCode(parseInt(wide ?? narrow, 16)));
@@ -45,5 +43,5 @@ export function keyOfFileName(name: string, readLabel: (name: string) => string)
 
 /** The name under which a user gets a key's database. */
 export function pulledNameOf(key: string): string {
-  return `${fileNameOf(key).slice(0, -DATABASE_SUFFIX.length)}.sqlite`;
+  return `${fileNameOf(key).slice(0, -KEY_DATABASE_SUFFIX.length)}.sqlite`;
 }
