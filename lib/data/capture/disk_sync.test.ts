@@ -5,6 +5,7 @@ import { chmodSync, copyFileSync, mkdtempDisposableSync, renameSync } from "node
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
+import { KEYS_FOLDER } from "../../host/home/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
 import { DiskSync } from "./disk_sync.ts";
 import { runSteps } from "./steps.ts";
@@ -61,6 +62,39 @@ describe.if(process.platform === "linux")("a database's main file", () => {
     expect(await sync((name) => name === "a.db-wal" && db.run("PRAGMA wal_checkpoint(TRUNCATE)"))).toContain("a.db");
   });
 });
+
+test.if(process.platform === "linux")(
+  "a key that no reader has examined has only its written files synced",
+  async () => {
+    using folder = new CapturedFolder();
+    const synced: string[] = [];
+    const record = (fd: number, end: fs.NoParamCallback): void => {
+      synced.push(basename(fs.readlinkSync(`/proc/self/fd/${fd}`)));
+      end(null);
+    };
+    using _files = spyOn(fs, "fsync").mockImplementation(record as typeof fs.fsync);
+    using _contents = spyOn(fs, "fdatasync").mockImplementation(record as typeof fs.fdatasync);
+    const sync = async (): Promise<string[]> => {
+      await folder.capture.syncToDisk();
+      return synced.splice(0).filter((name) => name.startsWith("a.key1") || name === KEYS_FOLDER).sort();
+    };
+    const commit = (sql: string): Database => {
+      const db = new Database(folder.at(`${KEYS_FOLDER}/a.key1`));
+      db.run(`PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = OFF; PRAGMA journal_mode = WAL; ${sql}`);
+      return db;
+    };
+    await sync();
+    fs.mkdirSync(folder.at(KEYS_FOLDER));
+    using first = commit("CREATE TABLE rows (value)");
+    expect(await sync()).toEqual([KEYS_FOLDER, "a.key1", "a.key1-wal"]);
+    first.run("INSERT INTO rows VALUES (1)");
+    expect(await sync()).toEqual(["a.key1-wal"]);
+    first.close();
+    expect(await sync()).toEqual([KEYS_FOLDER, "a.key1"]);
+    using _second = commit("INSERT INTO rows VALUES (2)");
+    expect(await sync()).toEqual([KEYS_FOLDER, "a.key1-wal"]);
+  },
+);
 
 test.if(process.platform === "linux")("a call that outlasts a failed sync spares the next sync no file", async () => {
   using folder = new CapturedFolder();

@@ -4,7 +4,7 @@ import { tolerating } from "../../base/mod.ts";
 import { folderOf } from "../../host/sys/file_events/mod.ts";
 import { afterLease, syncPaths } from "../changes/mod.ts";
 import { PagedSet } from "../paged/mod.ts";
-import { isKeyPath } from "../watch/mod.ts";
+import { isKeyDatabase, isKeyPath } from "../watch/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import type { PathListener } from "./folder_context.ts";
 import { runSteps, type Steps } from "./steps.ts";
@@ -22,8 +22,8 @@ export function syncWithin(folder: ConfinedFolder, path: string): Promise<void> 
   );
 }
 
-/** Syncs a database's log without its times. SQLite mostly overwrites a log, so that saves a write to the disk. */
-function syncLog(folder: ConfinedFolder, path: string): Promise<void> {
+/** Syncs a file without its times. SQLite mostly overwrites its files, so that saves a write to the disk. */
+function syncContents(folder: ConfinedFolder, path: string): Promise<void> {
   return openAndSync(() => folder.openFile(path), fdatasync);
 }
 
@@ -84,7 +84,8 @@ export class DiskSync implements PathListener {
       // A call may outlast a failed sync, and must not take its path from the next one.
       const running = this.#running;
       await syncPaths(tracked.folder.path, running, async (path) => {
-        const file = tracked.files.getDatabase(path);
+        // Only a reader finds out that a file is a database, and a sole copy may have none.
+        const file = isKeyDatabase(path) ? tracked.files.get(path) : tracked.files.getDatabase(path);
         await (file !== undefined ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
         tracked.drain();
         running.delete(path);
@@ -113,13 +114,15 @@ export class DiskSync implements PathListener {
     const hasSyncedWal = isKey && !file.isReplaced && this.#syncedLogWrites.get(file) === walWrites;
     // The log comes first, because a checkpoint moves commits from there to the main file.
     for (const suffix of hasSyncedWal ? ["-journal"] : ["-wal", "-journal"]) {
-      await syncLog(tracked.folder, file.path + suffix);
+      await syncContents(tracked.folder, file.path + suffix);
     }
     if (isKey) this.#syncedLogWrites.set(file, walWrites);
     tracked.drain();
     const events = isKey ? file.writes : file.events;
     if (!file.isReplaced && file.syncedEvents === events) return;
-    await syncWithin(tracked.folder, file.path);
+    // A file that is paged out meanwhile would lose the count, and be synced again.
+    file.users++;
+    await (isKey ? syncContents : syncWithin)(tracked.folder, file.path).finally(() => file.users--);
     file.syncedEvents = events;
   }
 }

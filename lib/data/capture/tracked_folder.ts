@@ -7,6 +7,7 @@ import {
   databaseOf,
   FolderWatch,
   FOUND,
+  isKeyDatabase,
   MappableFiles,
   PathFilter,
   SIDE_SUFFIXES,
@@ -258,7 +259,8 @@ export class TrackedFolder implements FolderContext, Disposable {
     } else {
       const database = this.files.get(databaseOf(path) ?? "");
       if (database?.onSideEvent(path.slice(database.path.length), mask)) this.announce(database.path);
-      if (database?.isDatabase && !this.files.has(path)) return;
+      const isSideFile = database !== undefined && (database.isDatabase || isKeyDatabase(database.path));
+      if (isSideFile && !this.files.has(path)) return;
     }
     if (mask & FOUND) return this.#onFound(path);
     if (mask & NAME_EVENTS) return this.#onNameEvent(path, mask, cookie);
