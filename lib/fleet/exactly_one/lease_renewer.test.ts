@@ -114,3 +114,13 @@ test("a node that hears no answers stops renewing when its permit ends, and goes
   renewer.onReply({ key: { lease: 3, fence: 7, owner: "attic" } }, 4100);
   expect(renewer.next(4100)).toEqual(RENEWAL);
 });
+
+test("the time in which a lease was left to lapse is no stall", () => {
+  const { renewer } = withWorker(SHORT);
+  renewer.next(0);
+  renewer.onReply(renewed(3, 5000), 10);
+  renewer.exempt({ fence: 7, isAlone: true, letsLapse: true }, 20);
+  renewer.exempt(undefined, 30_000);
+  renewer.next(30_000);
+  expect(renewer.onReply({ key: undefined }, 30_010)).toBe(0);
+});

@@ -164,6 +164,8 @@ export class LeaseRenewer {
     const before = this.#permit;
     const wasLapsing = this.#isLapsing;
     this.#exemption = exemption;
+    // A renewal that is left out must not count as late when the store is next asked.
+    if (exemption?.letsLapse) this.#renewalDueAtMs = Infinity;
     if (exemption !== undefined) this.#writeExempt();
     else if (before?.untilMs === ENDLESS_MS) {
       this.#write({ ...before, untilMs: Math.max(this.#leasedUntilMs, nowMs + this.#drainMs) });
