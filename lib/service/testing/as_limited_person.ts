@@ -5,5 +5,5 @@ import { bindPerson } from "../people/mod.ts";
 export function asLimitedPerson<Result>(service: string, work: () => Result): Result {
   const peer = { kind: "process", uid: 0, pid: 0 } as const;
   bindPerson(peer, () => ({ grant: Object({ level: "deploy", key: service }), owns: (name) => name === service }));
-  return runAs(Object({ peer }), work);
+  return runAs(Object({ peer, signal: new AbortController().signal }), work);
 }

@@ -1,6 +1,7 @@
-import { afterEach, expect, test } from "bun:test";
+import { afterEach, expect, spyOn, test } from "bun:test";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { CellError } from "../../../base/mod.ts";
 import { eachInHome, rejection } from "../../../base/testing/mod.ts";
 import { digestOf, OCI_TYPES, surveyImage } from "../../../image/format/mod.ts";
 import { resolveImage } from "../../../image/pull/mod.ts";
@@ -154,4 +155,20 @@ test("the store does not stand in for a registry that has to prove an image", as
   expect((await anew()).documents).toHaveLength(2);
   registry.intercept = () => new Response("{}");
   expect((await rejection(anew())).message).toContain("has sent other bytes");
+});
+
+test("a limited key's build gets no stored document as a piece of its context, unless the key has sent it", async () => {
+  const [manifest] = await storeAsAdmin();
+  using builds = spyOn(images, "builds").mockRejectedValue(new CellError("ABORTED", "the build has begun"));
+  const outcomeOf = async (piece: string): Promise<string> => {
+    const order = { service: "orders", dockerfile: "", context: [piece], args: [], pulls: false };
+    return (await rejection(asLimitedPerson("orders", () => Array.fromAsync(agent.buildImage(order))))).code;
+  };
+  const archive = new Uint8Array(1024);
+  expect([await outcomeOf(digest), await outcomeOf(digestOf(archive))]).toEqual(Array(2).fill("PERMISSION_DENIED"));
+  expect(builds).not.toHaveBeenCalled();
+
+  await upload("blog", archive);
+  await upload("orders", manifest!);
+  expect([await outcomeOf(digest), await outcomeOf(digestOf(archive))]).toEqual(["ABORTED", "ABORTED"]);
 });

@@ -76,7 +76,7 @@ export class ImagesService implements ImagesApi {
     const key = actingPerson()?.grant.key;
     renewBlob(digest);
     if (!hasBlob(digest)) return receivedBytes(digest);
-    return key !== undefined && !this.proofs.has(key, digest) && await isDocument(digest) ? 0 : null;
+    return key !== undefined && await this.#lacksProof(key, digest) ? 0 : null;
   }
 
   async storeBlob(blob: ImageBlob, offset: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
@@ -105,6 +105,7 @@ export class ImagesService implements ImagesApi {
     const key = actingPerson()?.grant.key;
     const closed = this.images.closedFor({ isConfined: isLimited() });
     return eventsOf<BuildNews>(async (emit) => {
+      if (key !== undefined) await this.#assertOwnContext(key, order);
       // A caller that has left takes no more lines, and the build must still get to its end.
       const left = signal.aborted || once(signal, "abort");
       const onLine = async (line: string): Promise<void> => void await Promise.race([emit({ line }), left]);
@@ -118,6 +119,22 @@ export class ImagesService implements ImagesApi {
     await this.fleet.opened(`placing the image of ${service}`);
     const ofUser = where ?? this.fleet.current(service)?.where.filter((one) => !isMachineTerm(one)) ?? [];
     return this.kept.nodesOf(service, [...ofUser, ...conditions]).map(({ id, isChosen }) => ({ id, isChosen }));
+  }
+
+  /**
+   * A build joins the pieces into one archive, so a piece with a file's header would let it read another application's
+   * document. A piece that is missing now may arrive as a document while the build waits.
+   */
+  async #assertOwnContext(key: string, { service, context }: BuildOrder): Promise<void> {
+    for (const digest of context) {
+      if (hasBlob(digest) && !await this.#lacksProof(key, digest)) continue;
+      throw new CellError("PERMISSION_DENIED", `this key has not sent all files of ${service}. Deploy again`);
+    }
+  }
+
+  /** Whether a stored blob is a document that a key has yet to prove. */
+  async #lacksProof(key: string, digest: string): Promise<boolean> {
+    return !this.proofs.has(key, digest) && await isDocument(digest);
   }
 
   async *#follow(digest: string, work: Promise<void>): Stream<ImageProgress> {
