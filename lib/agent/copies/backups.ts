@@ -188,7 +188,7 @@ export class OwnedBackup {
       await pause(alignedDelayMs(SECOND));
       const { rest } = this.owned.capture;
       // The capture is woken when the place changes, or when there is a first one.
-      const hasNoPlace = this.#opened === undefined && this.#error === undefined;
+      const hasNoPlace = this.#opened === undefined && this.status === null;
       const idleMs = hasNoPlace ? REST_MS_MAX : this.#backup?.idleMs ?? 0;
       if (rest !== undefined && idleMs > SECOND) {
         void rest.ended.then(() => woken.notify());

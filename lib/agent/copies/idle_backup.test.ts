@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from "node:
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
-import { Backup, Repository } from "../../data/backup/mod.ts";
+import { Backup, type BackupPlace, Repository } from "../../data/backup/mod.ts";
 import { type Capture, openCapture } from "../../data/capture/mod.ts";
 import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../package/mod.ts";
 import { NO_SECRETS, OwnedBackup } from "./backups.ts";
@@ -16,7 +16,7 @@ let root: string, folder: string, opened: AsyncDisposableStack;
 afterEach(() => opened.disposeAsync());
 eachInFolder((made) => {
   [root, folder, opened] = [made, join(made, "data"), new AsyncDisposableStack()];
-  for (const name of ["data", "meta", "place"]) mkdirSync(join(root, name));
+  for (const name of ["data", "meta"]) mkdirSync(join(root, name));
   steady.nowMs = Math.ceil(steady.nowMs / SECOND) * SECOND + SECOND - 5;
 });
 
@@ -31,13 +31,19 @@ async function passUntil(holds: () => unknown): Promise<void> {
   while (!holds()) await passSecond();
 }
 
+async function secondsUntil(holds: () => unknown): Promise<number> {
+  const fromMs = wall.nowMs;
+  await passUntil(holds);
+  return (wall.nowMs - fromMs) / SECOND;
+}
+
 function capture(): Capture {
   return opened.use(openCapture(folder, { exclude: () => [], pids: () => [process.pid], onChange: () => {} }));
 }
 
-/** Returns a backup in the cluster's place that has stopped ticking. */
-async function idleBackup(capture: Capture): Promise<OwnedBackup> {
-  const place = join(root, "place");
+function clusterPlace(id: string): BackupPlace {
+  const place = join(root, id);
+  mkdirSync(place, { recursive: true });
   const open = async (): Promise<Repository> => {
     const { storage, key } = await Repository.open(place, { [BACKUP_KEY_SECRET]: "the key of these tests" });
     // Like the cluster's storage, this one is no `FolderStorage`, whose place would be checked more often.
@@ -46,15 +52,26 @@ async function idleBackup(capture: Capture): Promise<OwnedBackup> {
     );
     return new Repository(place, plain as unknown as typeof storage, key, "service");
   };
+  return { place, id, open };
+}
+
+function newBackup(capture: Capture): OwnedBackup {
+  const place = clusterPlace("place");
   const owned = {
     ...{ service: "shop", dataId: "shop", epoch: 1, folder, capture, metaFolder: join(root, "meta") },
     ended: new AbortController().signal,
     settings: defaultDataSettings,
     mayPrune: () => true,
-    clusterPlace: () => ({ place, id: "first", open }),
+    clusterPlace: () => place,
   };
   const backup = new OwnedBackup(owned, () => ({}), NO_SECRETS, () => {});
   opened.defer(() => backup.end().then(() => backup.lastUpload));
+  return backup;
+}
+
+/** Returns a backup in the cluster's place that has stopped ticking. */
+async function idleBackup(capture: Capture): Promise<OwnedBackup> {
+  const backup = newBackup(capture);
   await backup.flushed();
   using tick = spyOn(Backup.prototype, "tick");
   for (let quietSeconds = 0; quietSeconds < 3; tick.mockClear()) {
@@ -101,4 +118,12 @@ test("a rest ends when its folder is replaced, and vouches for no later time", a
   const untilMs = wall.nowMs + 10 * SECOND;
   await passUntil(() => tracked.rest === undefined && wall.nowMs > untilMs);
   expect(rest.untilMs).toBeLessThan(untilMs);
+});
+
+test("the backup of a folder that rests already begins at once", async () => {
+  const tracked = capture();
+  await passUntil(() => tracked.rest);
+  using open = spyOn(Repository, "open");
+  newBackup(tracked);
+  expect(await secondsUntil(() => open.mock.calls.length > 0)).toBeLessThan(5);
 });
