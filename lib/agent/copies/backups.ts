@@ -114,11 +114,15 @@ export class OwnedBackup {
 
   /** Makes `status` tell of a place that has just vanished or was taken, if the storage answers soon. */
   async checkPlace(): Promise<void> {
+    // Only ticks repair what the check finds.
+    this.owned.capture.wake();
     if (this.#backup !== undefined) await answerWithin(this.#backup.checkPlace(), CHECK_MS_MAX);
   }
 
   /** The backup, with the latest writes if they can be stored soon. Throws FAILED_PRECONDITION if it is not set up. */
   async flushed(): Promise<Repository> {
+    // Only ticks repeat what fails here.
+    this.owned.capture.wake();
     const backup = await this.#current();
     if (backup === undefined) {
       throw new CellError("FAILED_PRECONDITION", "it has no backup. For all services: cell backup --to PLACE");

@@ -1,6 +1,6 @@
 /** The clocks stand 5 ms before a full second, so that all aligned timers fire after that time, again and again. */
 import { afterEach, expect, spyOn, test as anyTest } from "bun:test";
-import { closeSync, mkdirSync, openSync, renameSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
 import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
@@ -126,4 +126,14 @@ test("the backup of a folder that rests already begins at once", async () => {
   using open = spyOn(Repository, "open");
   newBackup(tracked);
   expect(await secondsUntil(() => open.mock.calls.length > 0)).toBeLessThan(5);
+});
+
+test("an idle backup begins anew at once when a command has found its place empty", async () => {
+  const backup = await idleBackup(capture());
+  rmSync(join(root, "place"), { recursive: true });
+  mkdirSync(join(root, "place"));
+  using tick = spyOn(Backup.prototype, "tick");
+  await backup.checkPlace();
+  expect(backup.status!.problem).toContain("found empty");
+  expect(await secondsUntil(() => tick.mock.calls.length > 0)).toBeLessThan(5);
 });
