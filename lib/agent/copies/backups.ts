@@ -112,6 +112,13 @@ export class OwnedBackup {
     };
   }
 
+  /** Leaves a place that the cluster's backup has left, so that `status` no longer tells its progress. */
+  followClusterPlace(): void {
+    if (this.#opened?.settings === this.owned.clusterPlace()?.id) return;
+    this.owned.capture.wake();
+    void this.#tick();
+  }
+
   /** Makes `status` tell of a place that has just vanished or was taken, if the storage answers soon. */
   async checkPlace(): Promise<void> {
     // Only ticks repair what the check finds.

@@ -98,6 +98,7 @@ export class EventsBackup {
 
   /** Returns false once the node has no events, and is quiet or drained. It may then be off without delaying the backup. */
   #follow(): boolean {
+    outsideCalls(() => this.#open?.backup.followClusterPlace());
     const nowMs = Date.now();
     const snapshot = this.#snapshot;
     const isCurrent = stampOfEvents() === snapshot?.stamp;

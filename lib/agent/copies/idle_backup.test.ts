@@ -3,18 +3,21 @@ import { afterEach, expect, spyOn, test as anyTest } from "bun:test";
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
-import { eachAtTime, eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
+import { eachAtTime, eachInHome, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { Backup, type BackupPlace, Repository } from "../../data/backup/mod.ts";
 import { type Capture, openCapture } from "../../data/capture/mod.ts";
+import * as eventsModule from "../../events/mod.ts";
+import { eventsFolder } from "../../host/home/mod.ts";
 import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../package/mod.ts";
 import { NO_SECRETS, OwnedBackup } from "./backups.ts";
+import { EventsBackup } from "./events_backup.ts";
 
 const test = anyTest.skipIf(process.platform !== "linux");
 const wall = eachAtTime(Date.UTC(2026, 0));
 const steady = eachOnSteadyClock();
 let root: string, folder: string, opened: AsyncDisposableStack;
 afterEach(() => opened.disposeAsync());
-eachInFolder((made) => {
+eachInHome((made) => {
   [root, folder, opened] = [made, join(made, "data"), new AsyncDisposableStack()];
   for (const name of ["data", "meta"]) mkdirSync(join(root, name));
   steady.nowMs = Math.ceil(steady.nowMs / SECOND) * SECOND + SECOND - 5;
@@ -35,6 +38,15 @@ async function secondsUntil(holds: () => unknown): Promise<number> {
   const fromMs = wall.nowMs;
   await passUntil(holds);
   return (wall.nowMs - fromMs) / SECOND;
+}
+
+/** Lets time pass until no backup ticks any more. */
+async function passUntilIdle(): Promise<void> {
+  using tick = spyOn(Backup.prototype, "tick");
+  for (let quietSeconds = 0; quietSeconds < 3; tick.mockClear()) {
+    await passSecond();
+    quietSeconds = tick.mock.calls.length === 0 ? quietSeconds + 1 : 0;
+  }
 }
 
 function capture(): Capture {
@@ -73,11 +85,8 @@ function newBackup(capture: Capture): OwnedBackup {
 async function idleBackup(capture: Capture): Promise<OwnedBackup> {
   const backup = newBackup(capture);
   await backup.flushed();
-  using tick = spyOn(Backup.prototype, "tick");
-  for (let quietSeconds = 0; quietSeconds < 3; tick.mockClear()) {
-    await passSecond();
-    quietSeconds = capture.rest !== undefined && tick.mock.calls.length === 0 ? quietSeconds + 1 : 0;
-  }
+  await passUntil(() => capture.rest);
+  await passUntilIdle();
   return backup;
 }
 
@@ -136,4 +145,23 @@ test("an idle backup begins anew at once when a command has found its place empt
   await backup.checkPlace();
   expect(backup.status!.problem).toContain("found empty");
   expect(await secondsUntil(() => tick.mock.calls.length > 0)).toBeLessThan(5);
+});
+
+test("the idle backup of a node's events follows the cluster's to another place, and is not complete before", async () => {
+  mkdirSync(eventsFolder(), { recursive: true });
+  writeFileSync(join(eventsFolder(), "events.db"), "1");
+  using _snapshot = spyOn(eventsModule, "snapshotEvents").mockImplementation((_source, copy) => {
+    writeFileSync(copy, "1");
+    return Promise.resolve({ hasEvents: true, mayLackCommit: false });
+  });
+  let place = clusterPlace("first");
+  const places = () => ({ isOn: true, ofEvents: () => place });
+  const events = new EventsBackup(Object({ cluster: { name: "attic" }, fleet: () => ({}), places, log() {} }));
+  opened.defer(() => events.end().then(() => events.close()));
+  await passUntil(() => events.review()[0]!.completeAt);
+  await passUntilIdle();
+
+  place = clusterPlace("second");
+  expect(events.review()[0]!.completeAt).toBeNull();
+  await passUntil(() => events.review()[0]!.completeAt);
 });
