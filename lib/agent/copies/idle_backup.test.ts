@@ -1,5 +1,5 @@
 /** The clocks stand 5 ms before a full second, so that all aligned timers fire after that time, again and again. */
-import { afterEach, expect, spyOn, test as anyTest } from "bun:test";
+import { afterEach, expect, type Mock, spyOn, test as anyTest } from "bun:test";
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
@@ -16,18 +16,21 @@ const test = anyTest.skipIf(process.platform !== "linux");
 const wall = eachAtTime(Date.UTC(2026, 0));
 const steady = eachOnSteadyClock();
 let root: string, folder: string, opened: AsyncDisposableStack;
+let tick: Mock<Backup["tick"]>;
 afterEach(() => opened.disposeAsync());
 eachInHome((made) => {
   [root, folder, opened] = [made, join(made, "data"), new AsyncDisposableStack()];
+  tick = opened.use(spyOn(Backup.prototype, "tick"));
   for (const name of ["data", "meta"]) mkdirSync(join(root, name));
   steady.nowMs = Math.ceil(steady.nowMs / SECOND) * SECOND + SECOND - 5;
 });
 
-/** Lets one second pass on the clocks, and a few real timers fire. */
+/** Lets one second pass on the clocks, and a few real timers fire. The jobs that they start take no time. */
 async function passSecond(): Promise<void> {
   wall.nowMs += SECOND;
   steady.nowMs += SECOND;
   await new Promise((resolve) => setTimeout(resolve, 10));
+  await Promise.all(tick.mock.results.map(({ value }) => value));
 }
 
 async function passUntil(holds: () => unknown): Promise<void> {
@@ -42,8 +45,8 @@ async function secondsUntil(holds: () => unknown): Promise<number> {
 
 /** Lets time pass until no backup ticks any more. */
 async function passUntilIdle(): Promise<void> {
-  using tick = spyOn(Backup.prototype, "tick");
-  for (let quietSeconds = 0; quietSeconds < 3; tick.mockClear()) {
+  for (let quietSeconds = 0; quietSeconds < 3;) {
+    tick.mockClear();
     await passSecond();
     quietSeconds = tick.mock.calls.length === 0 ? quietSeconds + 1 : 0;
   }
@@ -93,7 +96,6 @@ async function idleBackup(capture: Capture): Promise<OwnedBackup> {
 test("the backup of a resting folder stays complete without ticks, and a later write leaves no gap", async () => {
   writeFileSync(join(folder, "old"), "1");
   const backup = await idleBackup(capture());
-  using tick = spyOn(Backup.prototype, "tick");
   const laterMs = wall.nowMs + 15 * SECOND;
   await passUntil(() => backup.status!.completeAt!.getTime() >= laterMs);
   expect([tick.mock.calls.length, backup.status!.problem]).toEqual([0, null]);
@@ -141,7 +143,6 @@ test("an idle backup begins anew at once when a command has found its place empt
   const backup = await idleBackup(capture());
   rmSync(join(root, "place"), { recursive: true });
   mkdirSync(join(root, "place"));
-  using tick = spyOn(Backup.prototype, "tick");
   await backup.checkPlace();
   expect(backup.status!.problem).toContain("found empty");
   expect(await secondsUntil(() => tick.mock.calls.length > 0)).toBeLessThan(5);
