@@ -326,7 +326,7 @@ export class Ownership implements FleetLeases {
     } else if (need.kind !== "as before") loneFences.set(service, undefined);
     if (need.kind === "as before") return;
     if (need.kind !== "exempt") return leases.exempt(service, undefined);
-    // Such data stays reserved until a further node has a copy, and that is time enough to get a lease again.
+    // After a join, the data stays reserved for this node until it has the lease again.
     const letsLapse = need.exemption.isAlone && this.ports.isAlone() === true;
     leases.exempt(service, { ...need.exemption, letsLapse });
   }

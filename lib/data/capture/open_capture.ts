@@ -35,7 +35,7 @@ const SEARCH = { paths: 5000, everyMs: 100, hurriedPaths: 2000 };
 const CHECKED_BLOCKS = 32;
 const REWATCH_MS = 60 * SECOND;
 /** How long a folder has to be without events before its capture rests. It exceeds the intervals of the reviews. */
-export const REST_AFTER_MS: number = 5 * SECOND;
+const REST_AFTER_MS = 5 * SECOND;
 /** When `QuietFiles` are saved. A large folder's list is saved less often. */
 const SAVE = { firstMs: 10 * SECOND, everyMs: 60 * SECOND, msPerPath: 10 };
 
