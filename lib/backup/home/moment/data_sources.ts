@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, nameList, orElse, sum, toCellError } from "../../../base/mod.ts";
-import { copiesFolder, home, isServiceName, nameOwners, readJson } from "../../../host/home/mod.ts";
+import { copiesFolder, home, isServiceName, nameOwners, ownersOf, readJson } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { dataSettings, packageManifest, releaseSettings, roleOf } from "../../../package/mod.ts";
 import { type AgentClient, connectToAgent, isAbsent, surveyData } from "../../../service/agent_client/mod.ts";
@@ -59,8 +59,10 @@ export class DataSources implements AsyncDisposable {
   async #sourceOf(service: string, exclude: readonly string[]): Promise<DataSource> {
     const stored = readJson(join(copiesFolder(), service, "state.json"), (state: StoredRole) => state);
     const isFollower = stored?.role === "follower";
+    // A busy owner has the mark too. No instance starts on a copy that has crashed with it.
+    const isTorn = stored?.mayBeTorn && !ownersOf(service).some(({ number }) => number !== undefined);
     // Only its agent knows whether a follower has applied its last batch in full.
-    let isWhole = !isFollower && !stored?.mayBeTorn;
+    let isWhole = !isFollower && !isTorn;
     try {
       await using agent = await connectToAgent();
       const status = await agent.dataStatus(service);
