@@ -27,8 +27,8 @@
  *     to begin:  the disk gets the mark ▶ the permit is granted
  *     to end:    the permit is revoked ▶ the files are synced ▶ the disk loses the mark ▶ the record changes
  *
- * Meanwhile the owner syncs the files in the background, so that a failing disk still shows. The permit ends then, and
- * the program's own sync gets the error. Files that are not copied are always synced (`commit_syncs.ts`).
+ * Meanwhile the owner syncs the files in the background, so that a failing disk still shows. If a sync fails, the owner
+ * keeps the mark, and stops as if it had crashed. Files that are not copied are always synced (`commit_syncs.ts`).
  *
  * **Where nothing is put off:** with a large database, whose journals would be gone before the capture has read them;
  * before Linux 5.19; below another seccomp listener; and without a sandbox, unless the user is root. The filter needs

@@ -27,6 +27,7 @@ export async function release(owner: Owner, onEnd: () => Promise<void>): Promise
   // Sync the files before marking the copy as released. If the sync fails, the copy's stored role stays "owner", so
   // after a power cut the node knows that it may have lost writes.
   await owner.capture.syncToDisk();
+  if (owner.hasLostSync) return false;
   owner.capture[Symbol.dispose]();
   await disk.release(hasAllFiles ? table : undefined);
   return isSynced;

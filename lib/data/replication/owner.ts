@@ -93,9 +93,15 @@ export class Owner implements LinkOwner {
     void this.#run();
   }
 
-  /** Whether the reservation can end only with another worker. */
+  /** See `SyncDeferral.hasLostSync`. */
+  get hasLostSync(): boolean {
+    return this.#deferral.hasLostSync;
+  }
+
+  /** Whether the worker has to end: this owner `hasLostSync`, or the reservation can end only with another worker. */
   get needsRestart(): boolean {
     const { clock, leaseState } = this.ports;
+    if (this.hasLostSync) return true;
     return clock.steadyMs() - this.#droppedAtMs > DEADLINE_WAIT_MS && leaseState() === "held";
   }
 
@@ -332,7 +338,7 @@ export class Owner implements LinkOwner {
       while (!this.#isClosed && isNeeded() && (this.#synced.get(owner) ?? 0) < this.ticket) {
         const { ticket } = this;
         isMoving = false;
-        await this.capture.syncToDisk();
+        await this.#deferral.sync();
         this.#ownError = undefined;
         this.onSynced(owner, ticket);
       }

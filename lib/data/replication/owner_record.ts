@@ -6,7 +6,8 @@ export const NO_STORE = "";
 /** Why a copy from an older image of the disk may not own the data. */
 export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
 /** Why a copy that has crashed with `CopyState.mayBeTorn` may not own the data. */
-export const TORN_PROBLEM = "it has crashed while only the other copies were synced, so its databases may be damaged";
+export const TORN_PROBLEM =
+  "it or its disk has failed while only the other copies were synced, so its databases may be damaged";
 /**
  * The record keeps this many failovers. They share one disk block with the spans of `recorded_spans.ts`. A copy that
  * returns after more failovers does not learn that an earlier one was unconfirmed.

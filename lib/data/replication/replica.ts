@@ -299,6 +299,8 @@ export class Replica {
     turn.defer(() => {
       owner.close();
       this.owner = undefined;
+      // Only a release whose sync has succeeded removes the mark. A later sync would not report the lost pages.
+      if (ports.disk.state?.mayBeTorn) this.#core.status.hasCrashed = true;
       this.#core.onOwnerClosed(claimed.record.epoch, owner.isSuperseded);
       this.wake();
     });

@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { TORN_PROBLEM, whyNoOwner } from "./owner_record.ts";
@@ -72,4 +72,23 @@ test("an owner whose disk fails keeps the record that does not need it", async (
   world.node("bob").cutPower();
   await world.run(5 * SECOND);
   expect([world.stored.record!.inSync.length, ann.platter.state!.mayBeTorn]).toEqual([3, true]);
+});
+
+test.each<[string, (world: World) => unknown]>([
+  ["in the background", () => {}],
+  ["as it gives the data up", (world) => world.owner!.replica!.leave(SECOND)],
+])("an owner whose disk loses a sync %s recovers from a follower", async (_, event) => {
+  const { world, ann } = await skippingSyncs();
+  ann.platter.losesSync = true;
+  event(world);
+  await world.run(25 * SECOND);
+  expect([world.owner!.id === "ann", ann.platter.losesSync, ann.platter.isTorn]).toEqual([false, false, false]);
+});
+
+test("an owner stays if its sync only cannot open a leased journal", async () => {
+  const { world, ann } = await skippingSyncs();
+  const leased = Object.assign(new Error("resource temporarily unavailable"), { code: "EAGAIN" });
+  using sync = spyOn(ann.replica!.owner!.capture, "syncToDisk").mockImplementationOnce(() => Promise.reject(leased));
+  await world.run(5 * SECOND);
+  expect([sync.mock.calls.length > 1, world.owner?.id, ann.platter.state!.mayBeTorn]).toEqual([true, "ann", undefined]);
 });

@@ -1,12 +1,20 @@
-import { toCellError } from "../../base/mod.ts";
+import { errorCode, toCellError } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { ReplicaPorts } from "./ports.ts";
+
+/** The errors of a sync that could not open a file for now, as during a `JournalDelay`. They lose no pages. */
+const OPEN_ERRORS: ReadonlySet<unknown> = new Set(["EAGAIN", "EMFILE", "ENFILE"]);
 
 /**
  * The owner's side of `deferral/mod.ts`: it grants the worker's permit, and keeps `CopyState.mayBeTorn`. Call `review`
  * only in turn with the other writers of the copy's state, because each saves the state that it has read.
  */
 export class SyncDeferral {
+  /**
+   * Whether a sync has failed while the copy had the mark. Linux then drops the unwritten pages, and the next sync succeeds
+   * without them. The program cannot roll those commits back, so the mark stays and the copy counts as crashed.
+   */
+  hasLostSync = false;
   #backgroundSync: Promise<void> | undefined;
   /**
    * After an error, the program makes its own syncs for the rest of this epoch, and so gets the disk's errors. A failed
@@ -34,6 +42,16 @@ export class SyncDeferral {
     }
   }
 
+  /** Like `Capture.syncToDisk`, and notes a failure in `hasLostSync`. */
+  async sync(): Promise<void> {
+    try {
+      await this.capture.syncToDisk();
+    } catch (error) {
+      this.hasLostSync ||= this.ports.disk.state?.mayBeTorn === true && !OPEN_ERRORS.has(errorCode(error));
+      throw error;
+    }
+  }
+
   /** Revokes the permit for good. The mark stays until the data is released. */
   close(): void {
     this.#isClosed = true;
@@ -45,7 +63,7 @@ export class SyncDeferral {
     if (!disk.state?.mayBeTorn) await this.#mark(true);
     if (this.#isClosed || this.#hasFailed || !disk.state?.mayBeTorn) return;
     syncPermit.grant();
-    this.#backgroundSync ??= this.capture.syncToDisk().catch((error) => this.#fail(error))
+    this.#backgroundSync ??= this.sync().catch((error) => this.#fail(error))
       .finally(() => this.#backgroundSync = undefined);
   }
 
@@ -55,8 +73,8 @@ export class SyncDeferral {
     syncPermit.assertRevoked();
     // A commit may delete its unsynced journal during the first sync. Unless that deletion is synced too, a power cut
     // could bring back a part of the journal, and SQLite would undo a part of the commit.
-    for (let pass = 0; pass < 2 && !this.#isClosed; pass++) await this.capture.syncToDisk();
-    await this.#mark(undefined);
+    for (let pass = 0; pass < 2 && !this.#isClosed; pass++) await this.sync();
+    if (!this.hasLostSync) await this.#mark(undefined);
   }
 
   /** A closed owner must not store its role while `CopyDisk.release` changes it. */
@@ -69,6 +87,9 @@ export class SyncDeferral {
     if (this.#isClosed || this.#hasFailed) return;
     this.#hasFailed = true;
     this.ports.syncPermit.revoke();
-    this.ports.log(`warn: its commits wait for this node's disk again: ${toCellError(error).message}`);
+    const outcome = this.hasLostSync
+      ? "this node's disk may have lost writes, so a follower takes over"
+      : "its commits wait for this node's disk again";
+    this.ports.log(`warn: ${outcome}: ${toCellError(error).message}`);
   }
 }

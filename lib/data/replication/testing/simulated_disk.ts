@@ -28,8 +28,10 @@ export class Platter {
   isFull = false;
   /** Whether a sync of the program was skipped, and no sync has followed. */
   hasSkippedSync = false;
-  /** Whether a power cut has come at such a moment, and no batch has repaired the files. */
+  /** Whether a power cut or a failed sync has come at such a moment, and no batch has repaired the files. */
   isTorn = false;
+  /** Whether the owner's next sync after a skipped one fails. As on Linux, the one after that succeeds without its pages. */
+  losesSync = false;
   /** Readers of the folder wait for this. */
   slowRead: Promise<void> | undefined;
   /** Reports progress of the latest read. */
@@ -168,7 +170,7 @@ export class SimulatedDisk implements CopyDisk {
         rest: undefined,
         wake: () => {},
         reader: (table) => this.#reader(table),
-        syncToDisk: () => this.#write(() => this.platter.sync()),
+        syncToDisk: () => this.#write(() => this.#syncAsOwner()),
         expectProgramEnd: () => {},
         onProgramEnd: this.pause,
         [Symbol.dispose]() {},
@@ -187,6 +189,14 @@ export class SimulatedDisk implements CopyDisk {
     const setAside = keepsFiles ? this.platter.setAside.union(this.platter.rows) : this.platter.setAside;
     const reported = keepsFiles ? this.platter.reported.union(this.platter.rows) : this.platter.reported;
     return this.#write(() => void Object.assign(this.platter, new Platter(), { setAside, reported }));
+  }
+
+  #syncAsOwner(): void {
+    const { platter } = this;
+    if (!platter.losesSync || !platter.hasSkippedSync) return platter.sync();
+    platter.losesSync = false;
+    platter.isTorn = true;
+    throw new Error("EIO: i/o error, fsync");
   }
 
   #findDamage(): void {
