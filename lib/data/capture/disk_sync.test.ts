@@ -96,6 +96,32 @@ test.if(process.platform === "linux")(
   },
 );
 
+describe.if(process.platform === "linux")("a sync skips no file if events are lost", () => {
+  test("while it lists the folder", async () => {
+    using cleanup = new DisposableStack();
+    const { tracked, sync } = await committedDatabase(cleanup);
+    tracked.startOver();
+    const snapshot = tracked.files.snapshot.bind(tracked.files);
+    using _ = spyOn(tracked.files, "snapshot").mockImplementationOnce(() => {
+      const files = snapshot();
+      tracked.startOver();
+      return files;
+    });
+    expect(await sync()).toContain("a.db");
+  });
+
+  test("before a database has its turn", async () => {
+    using cleanup = new DisposableStack();
+    const { db, path, tracked, sync } = await committedDatabase(cleanup);
+    await sync();
+    // Only a log that is older than the capture is tracked as a file.
+    tracked.forget(tracked.track("a.db-wal"));
+    for (let count = 0; count < 20; count++) fs.writeFileSync(`${path}.${count}`, "");
+    db.run("INSERT INTO rows VALUES (2)");
+    expect(await sync(() => tracked.overflows === 0 && tracked.startOver())).toContain("a.db-wal");
+  });
+});
+
 test.if(process.platform === "linux")("a call that outlasts a failed sync spares the next sync no file", async () => {
   using folder = new CapturedFolder();
   const { capture } = folder;

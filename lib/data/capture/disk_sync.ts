@@ -11,7 +11,7 @@ import { runSteps, type Steps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
-/** The maximum number of sync rounds. A file that is renamed before its turn is synced in the next round. */
+/** The maximum number of sync rounds. A file that is renamed or forgotten before its turn is synced in the next round. */
 const ROUNDS_MAX = 4;
 
 /** Syncs a file or folder off the event loop. One that is gone or unreadable is skipped. */
@@ -73,7 +73,7 @@ export class DiskSync implements PathListener {
   async #syncAll(): Promise<void> {
     const { tracked } = this;
     this.#next = undefined;
-    for (let round = 0; round === 0 || (this.#hasRenamed && round < ROUNDS_MAX); round++) {
+    for (let round = 0; round < ROUNDS_MAX; round++) {
       await runSteps(tracked.catchUp());
       const isWhole = this.#overflows !== tracked.overflows;
       this.#running = isWhole ? new PagedSet(["."]) : this.#unsynced;
@@ -91,6 +91,8 @@ export class DiskSync implements PathListener {
         running.delete(path);
       });
       running.clear();
+      // After a loss of events, no database is known as one, so this round may have left out a log.
+      if (!this.#hasRenamed && this.#overflows === tracked.overflows) break;
     }
     tracked.folder.assertPresent();
   }
@@ -98,10 +100,7 @@ export class DiskSync implements PathListener {
   *#addAllButInitial(): Steps {
     this.#isListing = true;
     const { files, initial } = this.tracked;
-    for (const path of initial?.doubtful() ?? files.snapshot().keys()) {
-      if (files.has(path)) this.#running.add(path);
-      yield;
-    }
+    for (const path of initial?.doubtful() ?? files.snapshot().keys()) yield void this.#running.add(path);
     this.#isListing = false;
   }
 
