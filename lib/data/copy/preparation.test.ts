@@ -26,6 +26,16 @@ describe.if(process.platform === "linux")("a follower", () => {
     expect(prepared).toBeDefined();
   });
 
+  test("keeps its preparation for a takeover if a batch arrives during the listing", async () => {
+    using folder = new CapturedFolder();
+    using preparation = afterBatch(folder, new FileTable());
+    const listing = preparation.beforeTakeover();
+    preparation.onBatch();
+    await listing;
+    using prepared = preparation.take();
+    expect(prepared).toBeDefined();
+  });
+
   test("lists a large folder after a batch, and not again for a takeover", async () => {
     using folder = new CapturedFolder();
     using listings = spyOn(ConfinedFolder.prototype, "openFolder");

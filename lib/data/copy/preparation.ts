@@ -41,9 +41,12 @@ export class Preparation implements Disposable {
     // A preparation for an earlier takeover must not grow old, since it would miss a mount.
     if (this.#timer !== undefined) this[Symbol.dispose]();
     const prepared = this.#prepared = this.take() ?? this.#begin();
+    // The timer comes first, because a batch during the listing would end a preparation that has none.
+    if (!this.#isLarge || this.#hasMounts()) {
+      this.#timer = setTimeout(() => this[Symbol.dispose](), PREPARED_MS).unref();
+    }
     await prepared?.list();
-    if (this.#prepared !== prepared || (this.#isLarge && !this.#hasMounts())) return;
-    this.#timer ??= setTimeout(() => this[Symbol.dispose](), PREPARED_MS).unref();
+    this.#timer?.refresh();
   }
 
   /** Hands the preparation over, if there is one that has seen all changes. */
