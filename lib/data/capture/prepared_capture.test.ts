@@ -74,6 +74,22 @@ describe.if(process.platform === "linux")("after a takeover", () => {
     expect([copy.paths, opened.checksum]).toEqual([["kept", "kept/d"], before]);
   });
 
+  test("no file is opened that the follower has renamed", async () => {
+    using former = new CapturedFolder();
+    for (const path of PATHS) former.write(path);
+    const next = former.newCopy();
+    await next.pull();
+    using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => [] });
+    await prepared.list();
+    CHANGES["a renamed folder"]!(former.path);
+    await next.pull();
+
+    using opened = spyOn(ConfinedFolder.prototype, "openFile");
+    using capture = (await prepared.open(() => {})).capture;
+    expect(await Array.fromAsync(capture.reader(next.reader.table.clone()).read())).toEqual([]);
+    expect(opened.mock.calls).toEqual([]);
+  });
+
   test("no unchanged path is looked up, if the follower has kept up with its batches", async () => {
     using former = new CapturedFolder();
     former.write("many/first");

@@ -130,6 +130,10 @@ export class PreparedCapture implements Disposable {
     // An unreadable path is tracked, so that a reader reports it.
     const found = orElse(() => statusOf(`${tracked.folder.path}/${path}`), null);
     if (found === undefined) return;
+    // With its old name, a renamed file would count as a hard link, which the first batch after the takeover opens.
+    for (const link of found === null ? [] : [...tracked.linksOf(Number(found.ino))]) {
+      if (this.#changed.has(link.path)) tracked.forget(link);
+    }
     const file = tracked.track(path);
     file.mayHaveCopies = true;
     if (found !== null) this.#initial.adopt(file, found);
