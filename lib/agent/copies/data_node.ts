@@ -183,9 +183,11 @@ export class DataNode implements DataApi {
 
   /** Ends the copy of a removed service, and deletes the store's record of its data. The caller then deletes the files. */
   async drop(service: string, timeoutMs: number): Promise<void> {
-    const replica = this.#copies.get(service)?.replica;
+    const { replica, disk } = this.#copies.get(service) ?? {};
     await replica?.leave(timeoutMs);
     replica?.close();
+    // A batch may be waiting for a hung disk, and the files are about to be deleted anyway.
+    disk?.close().catch(() => {});
     this.#copies.delete(service);
     this.ownership.review(service);
     this.options.fleet().requestReconcile(service);

@@ -7,12 +7,14 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { orElse } from "../../base/mod.ts";
 import { Random } from "../../base/sim/mod.ts";
 import {
   type Change,
@@ -415,3 +417,19 @@ test("a follower is not detached in the middle of a batch, but before the next o
   await Promise.all([batch, queued]);
   expect(opened().state).toBeUndefined();
 });
+
+test.if(process.platform === "linux")(
+  "a closed follower no longer watches its folder, and keeps its state",
+  async () => {
+    const openPaths = (): string[] =>
+      readdirSync("/proc/self/fd").map((fd) => orElse(() => readlinkSync(`/proc/self/fd/${fd}`), ""))
+        .filter((path) => path.startsWith(root));
+    const copy = await following();
+    await commit(copy, file("a", "1"));
+    await copy.verify(true);
+    expect(openPaths()).toContain(folder);
+    await copy.close();
+    expect(openPaths()).toEqual([]);
+    expect((await opened().position())?.checksum).toBe(table.checksum);
+  },
+);

@@ -260,6 +260,11 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
+  /** Closes a follower's files and ends its watches, after the queued operations. */
+  close(): Promise<void> {
+    return this.#mutex.run("", () => Promise.resolve(this.#unload()));
+  }
+
   async #keepLostWrites(table: FileTable): Promise<void> {
     await this.#keepWhole(table, "the owner's disk has lost");
   }
