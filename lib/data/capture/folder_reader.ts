@@ -60,6 +60,8 @@ export class FolderReader implements ChangeReader, PathListener {
   #changed = new PagedSet();
   /** The paths that the current round reads. */
   #round = new PagedSet();
+  /** Set during `#narrowRound`, while `#round` still has paths that it will not read. */
+  #isDue: ((path: string) => boolean) | undefined;
   /** The new names of the running round's paths that were renamed. */
   readonly #renamed = new Set<string>();
   /** The old names of the paths that were renamed during this batch. */
@@ -125,15 +127,15 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   onRename(from: string, to: string, isFolder: boolean): void {
-    if (this.table.entries.has(from) || this.#round.has(from)) this.#sources.add(from);
+    const isDue = this.#isDue ?? (() => true);
+    const isInRound = this.#round.has(from) && isDue(from);
+    if (this.table.entries.has(from) || isInRound) this.#sources.add(from);
     this.#late?.add(from, to, isFolder, this.table.entries.has(from));
     const prefix = `${from}/`;
     const hasPathsBelow = isFolder &&
-      [this.#round.values(prefix), this.#renamed.values()].some((paths) =>
-        paths.some((path) => path.startsWith(prefix))
-      );
-    if (hasPathsBelow || this.#round.has(from)) this.#newNames.set(from, to);
-    if (hasPathsBelow || this.#round.has(from) || isWithin(this.#renamed, from)) this.#renamed.add(to);
+      (this.#round.values(prefix).some(isDue) || this.#renamed.values().some((path) => path.startsWith(prefix)));
+    if (hasPathsBelow || isInRound) this.#newNames.set(from, to);
+    if (hasPathsBelow || isInRound || isWithin(this.#renamed, from)) this.#renamed.add(to);
   }
 
   currentTable(path: string): FileTable | undefined {
@@ -202,7 +204,7 @@ export class FolderReader implements ChangeReader, PathListener {
       this.#skewed = undefined;
       yield* this.#readWithoutHold();
       if (tracked.hasProgramEnded || tracked.writeLogs.isOn) return;
-      const busy = [...this.#overwritten, ...this.#changed.values().filter((path) => this.#isOverwritten(path))];
+      const busy = [...this.#overwritten, ...yield* this.#findChanged((path) => this.#isOverwritten(path))];
       const passedMs = performance.now() - beganAtMs;
       if (busy.length === 0 && (this.#skewed === undefined || passedMs > SKEW_WAIT_MS)) return;
       if (pass > PAUSE_WAIT_MAX.passes && passedMs > PAUSE_WAIT_MAX.ms) return this.#giveUpOn(busy);
@@ -259,10 +261,8 @@ export class FolderReader implements ChangeReader, PathListener {
       if (pause !== undefined && hasMappedFiles && round > 0 && this.#hasOneWholeChange()) return;
       if (heldRounds === FULL_ROUNDS && pause === undefined) this.#noteSkew();
       // A SQLite database is consistent by itself, and its writer may be the worker, which only a pause holds.
-      const takesAll = heldRounds < FULL_ROUNDS || pause !== undefined;
-      this.#round = takesAll ? this.#takeAll() : this.#take((path) => !this.#isDatabase(path));
-      this.#renamed.clear();
-      this.#newNames.clear();
+      this.#beginRound(this.#takeAll());
+      if (heldRounds >= FULL_ROUNDS && pause === undefined) yield* this.#narrowRound((path) => !this.#isDatabase(path));
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) {
         if (hasMappedFiles) return;
         // The program is resting from its last pause, or is still to be stopped.
@@ -332,13 +332,10 @@ export class FolderReader implements ChangeReader, PathListener {
       const hasOverflowed = this.#overflows !== tracked.overflows;
       if (hasOverflowed) yield* this.#suspectAll();
       if (round === FULL_ROUNDS && !hasOverflowed) this.#noteSkew();
-      this.#round = this.#takeRound(hasOverflowed ? 0 : round);
+      yield* this.#takeRound(hasOverflowed ? 0 : round);
       if (round >= FULL_ROUNDS - 1) this.#late ??= new LateRenames();
-      this.#renamed.clear();
-      this.#newNames.clear();
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
-      const vacated = this.#changed.values().filter((path) => isWithin(this.#sources, path) && !tracked.files.has(path))
-        .toArray();
+      const vacated = yield* this.#findChanged((path) => isWithin(this.#sources, path) && !tracked.files.has(path));
       yield* this.#tree.copyRenames([this.#round, vacated].values().flatMap((paths) => paths));
       for (const path of this.#round) {
         // A path that has just been renamed waits for the next full round, which has both names. After the full rounds,
@@ -413,25 +410,26 @@ export class FolderReader implements ChangeReader, PathListener {
 
   /** Notes if the last full round has read one database while another one has changed. */
   #noteSkew(): void {
-    const isCounted = (path: string): boolean =>
-      this.#isDatabase(path) && !EVENT_JOURNAL.test(path) && !isKeyPath(path);
-    const databases = [
-      ...new Set([this.#round, this.#changed].flatMap((paths) => [...paths.values().filter(isCounted)])),
-    ];
+    // The changed paths may be too many for one step, and only the databases of keys are ever paged out.
+    const databases = this.tracked.files.inHeap().filter((file) => file.isDatabase).map((file) => file.path)
+      .filter((path) => !EVENT_JOURNAL.test(path) && !isKeyPath(path))
+      .filter((path) => this.#round.has(path) || this.#changed.has(path));
     const hasDatabase = (paths: PagedSet): boolean => databases.some((path) => paths.has(path));
     if (databases.length > 1 && hasDatabase(this.#round) && hasDatabase(this.#changed)) {
       this.#skewed = databases.sort();
     }
   }
 
-  #takeRound(round: number): PagedSet {
+  *#takeRound(round: number): Steps {
     const changed = this.#changed;
     // If only one file is changing, any of its states gives a consistent state of the folder.
     const isCut = round > 0 && this.#round.size === 1 && this.#renamed.size === 0 && changed.isSubsetOf(this.#round);
-    if (changed.size === 0 || isCut || (round > 0 && this.#hasOnlyKeys())) return new PagedSet();
-    if (round < FULL_ROUNDS) return this.#takeAll();
-    this.#late?.moveTargetsInto(this.#renamed, round === FULL_ROUNDS);
-    return this.#take((path) => isWithin(this.#renamed, path) || (round === FULL_ROUNDS && !this.#isDatabase(path)));
+    if (changed.size === 0 || isCut || (round > 0 && this.#hasOnlyKeys())) return this.#beginRound(new PagedSet());
+    if (round < FULL_ROUNDS) return this.#beginRound(this.#takeAll());
+    const renamed = new Set(this.#renamed);
+    this.#late?.moveTargetsInto(renamed, round === FULL_ROUNDS);
+    this.#beginRound(this.#takeAll());
+    yield* this.#narrowRound((path) => isWithin(renamed, path) || (round === FULL_ROUNDS && !this.#isDatabase(path)));
   }
 
   #takeAll(): PagedSet {
@@ -440,8 +438,29 @@ export class FolderReader implements ChangeReader, PathListener {
     return changed;
   }
 
-  #take(isDue: (path: string) => boolean): PagedSet {
-    return new PagedSet(this.#changed.values().filter((path) => isDue(path) && this.#changed.delete(path)));
+  #beginRound(paths: PagedSet): void {
+    this.#round = paths;
+    this.#renamed.clear();
+    this.#newNames.clear();
+  }
+
+  /**
+   * Leaves the paths that are not due to a later round. The round begins with all paths, because `onRename` would miss
+   * a due path that is renamed between two steps and has yet to join.
+   */
+  *#narrowRound(isDue: (path: string) => boolean): Steps {
+    this.#isDue = isDue;
+    for (const path of this.#round) {
+      if (!isDue(path) && this.#round.delete(path)) this.#changed.add(path);
+      yield;
+    }
+    this.#isDue = undefined;
+  }
+
+  *#findChanged(fits: (path: string) => boolean): Steps<string[]> {
+    const found: string[] = [];
+    for (const path of this.#changed) yield void (fits(path) && found.push(path));
+    return found;
   }
 
   /** Whether only the databases of keys are changing. Each is consistent by itself, and their writes may never pause. */

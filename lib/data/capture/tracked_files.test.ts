@@ -7,7 +7,7 @@ import { forEachFixedSeed, seedCount, SOAK_LIMIT_MS } from "../../base/testing/m
 import { KEYS_FOLDER } from "../../host/home/mod.ts";
 import { FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
-import { HEAP_ENTRIES_MAX } from "../paged/mod.ts";
+import { HEAP_ENTRIES_MAX, PagedSet } from "../paged/mod.ts";
 import { CLOCK_TICK_MS } from "../watch/mod.ts";
 import { REMOVED_PATHS_MAX } from "./change_queue.ts";
 import { DiskSync } from "./disk_sync.ts";
@@ -15,7 +15,7 @@ import { FileImage } from "./file_image.ts";
 import { FolderReader } from "./folder_reader.ts";
 import { trackFolder } from "./open_capture.ts";
 import { findOutsideMappings } from "./outside_mappings.ts";
-import { runSteps } from "./steps.ts";
+import { runSteps, TimeSlice } from "./steps.ts";
 import { CapturedFolder, TestCopy } from "./testing/captured_folder.ts";
 import { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
@@ -271,3 +271,31 @@ test.if(process.platform === "linux")("a second loss of events does not bring ou
   await copy.pull();
   expect(copy.text("a")).toBe("new");
 });
+
+test.if(process.platform === "linux")(
+  "a batch's late rounds choose among the changed paths in short steps",
+  async () => {
+    using folder = new CapturedFolder();
+    const paths = PATHS.slice(0, 50);
+    for (const path of paths) folder.write(path);
+    using tracked = track(folder);
+    const copy = copyOf(tracked, folder);
+    await copy.pull();
+    const catchUp = tracked.catchUp.bind(tracked);
+    using _busy = spyOn(tracked, "catchUp").mockImplementation(() => {
+      for (const path of paths) tracked.announce(path);
+      return catchUp();
+    });
+    let [inStep, mostInStep] = [0, 0];
+    const values = PagedSet.prototype.values;
+    using _scans = spyOn(PagedSet.prototype, "values").mockImplementation(function* (this: PagedSet, prefix) {
+      for (const path of values.call(this, prefix)) {
+        mostInStep = Math.max(mostInStep, ++inStep);
+        yield path;
+      }
+    });
+    using _steps = spyOn(TimeSlice.prototype, "after").mockImplementation(() => void (inStep = 0));
+    await copy.pull();
+    expect(mostInStep).toBeWithin(1, 10);
+  },
+);
