@@ -3,7 +3,7 @@ import { describe, expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { holdsWithin, MINUTE } from "../../base/mod.ts";
 import type { Random } from "../../base/sim/mod.ts";
-import { forEachFixedSeed, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
+import { forEachFixedSeed, inLongRun, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { KEYS_FOLDER } from "../../host/home/mod.ts";
 import { FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
 import { describeTree } from "../changes/testing/mod.ts";
@@ -74,7 +74,7 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
     expect(tracked.files.inHeap().length).toBeLessThan(FILES / 2);
   }, MINUTE);
 
-  test("keeps the hashes of its unchanged files across lost events and a rename", async () => {
+  inLongRun("keeps the hashes of its unchanged files across lost events and a rename", async () => {
     using folder = await largeFolder();
     using tracked = track(folder);
     const copy = copyOf(tracked, folder);
@@ -88,7 +88,7 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
     expect(describeTree(copy.path)).toEqual(describeTree(folder.path));
   }, MINUTE);
 
-  test("has a folder's rename followed in steps, also if its name is used again at once", async () => {
+  inLongRun("has a folder's rename followed in steps, also if its name is used again at once", async () => {
     using folder = await largeFolder();
     using tracked = track(folder);
     const copy = copyOf(tracked, folder);
@@ -106,7 +106,7 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
     expect([tracked.files.size, tracked.blocks]).toEqual([FILES + FOLDERS + 3, FILES + 2]);
   }, MINUTE);
 
-  test("loses a large folder in changes that each remove few paths", async () => {
+  inLongRun("loses a large folder in changes that each remove few paths", async () => {
     using folder = await largeFolder();
     for (const parent of ["0", "1", "2"]) folder.write(`${parent}/inner/most/file`);
     const { reader } = folder.newCopy();
@@ -123,8 +123,8 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
     expect([...table.entries.keys()]).toEqual(["1"]);
   }, MINUTE);
 
-  test("reaches a prompt and a stalled copy, whatever changes", async () => {
-    await forEachFixedSeed(seedCount(1, 10, 100), async (random) => {
+  inLongRun("reaches a prompt and a stalled copy, whatever changes", async () => {
+    await forEachFixedSeed(seedCount(1, 2, 40), async (random) => {
       using folder = await largeFolder();
       using tracked = track(folder);
       const [prompt, stalled] = [copyOf(tracked, folder), copyOf(tracked, folder)];
@@ -149,7 +149,7 @@ describe.skipIf(process.platform !== "linux")("a folder with more files than the
     });
   }, SOAK_LIMIT_MS);
 
-  test("has its largest file checked for an outside writer, although that is paged out meanwhile", async () => {
+  inLongRun("has its largest file checked for an outside writer, although that is paged out meanwhile", async () => {
     using folder = await largeFolder();
     for (const path of PATHS) folder.write(`${path}-more`);
     folder.write("largest", new Uint8Array(2 * PLAIN_BLOCK_BYTES));

@@ -1,7 +1,7 @@
 import { PageList, type Update } from "./page_list.ts";
 
 /** The number of changes that a map collects in the heap before it writes them to its pages. */
-export const HEAP_ENTRIES_MAX = 512;
+export const HEAP_ENTRIES_MAX = 2048;
 
 /** Turns the values of a `PagedMap` into values of JSON, and back. */
 export interface Codec<Value, Stored = unknown> {
