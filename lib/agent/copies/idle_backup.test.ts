@@ -19,7 +19,9 @@ let root: string, folder: string, opened: AsyncDisposableStack;
 let tick: Mock<Backup["tick"]>;
 afterEach(() => opened.disposeAsync());
 eachInHome((made) => {
-  [root, folder, opened] = [made, join(made, "data"), new AsyncDisposableStack()];
+  root = made;
+  folder = join(made, "data");
+  opened = new AsyncDisposableStack();
   tick = opened.use(spyOn(Backup.prototype, "tick"));
   for (const name of ["data", "meta"]) mkdirSync(join(root, name));
   steady.nowMs = Math.ceil(steady.nowMs / SECOND) * SECOND + SECOND - 5;

@@ -221,7 +221,8 @@ export class Backup implements Disposable {
 
   /** Advances the progress as far as the folder is known to have rested. */
   #currentProgress(): Progress {
-    const [rest, writer] = [this.#rest, this.#writer];
+    const rest = this.#rest;
+    const writer = this.#writer;
     if (rest === undefined || writer === undefined) return this.#progress;
     // A clock that was set back must not leave a time in the future.
     if (rest.untilMs > this.#readAtMs || this.#readAtMs > Date.now()) {

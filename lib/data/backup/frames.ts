@@ -82,7 +82,8 @@ export async function replayFrames(
   }
   if (last === null) throw new CellError("DATA_LOSS", "the files have not arrived in full");
   await writer?.sync();
-  let [fileCount, bytes] = [0, 0];
+  let fileCount = 0;
+  let bytes = 0;
   const step = periodicYield();
   for (const entry of table.entries.values()) {
     if (entry.kind === "file") [fileCount, bytes] = [fileCount + 1, bytes + entry.size];

@@ -47,7 +47,8 @@ describe.if(process.platform === "linux")("after a takeover", () => {
   test.each(Object.keys(CHANGES))("a copy that has missed %s gets it", async (name) => {
     using former = new CapturedFolder();
     for (const path of PATHS) former.write(path);
-    const [next, behind] = [former.newCopy(), former.newCopy()];
+    const next = former.newCopy();
+    const behind = former.newCopy();
     for (const copy of [next, behind]) await copy.pull();
     CHANGES[name]!(former.path);
     await next.pull();
@@ -60,7 +61,8 @@ describe.if(process.platform === "linux")("after a takeover", () => {
   test("an equal copy loses the files that are excluded by now, which the checksum leaves out", async () => {
     using former = new CapturedFolder();
     former.write("kept/d");
-    const [next, other] = [former.newCopy(), former.newCopy()];
+    const next = former.newCopy();
+    const other = former.newCopy();
     await next.pull();
     const before = next.reader.table.checksum;
     using prepared = new PreparedCapture(next.path, next.reader.table, { exclude: () => ["old/"] });

@@ -11,7 +11,8 @@ function surveyOf(collectedAtMs: number | undefined, uncovered: string[] = []): 
 }
 
 test("a survey stands for a minute, unless an input changes", () => {
-  const [standing, survey] = [new StandingSurvey(), surveyOf(Infinity)];
+  const standing = new StandingSurvey();
+  const survey = surveyOf(Infinity);
   standing.keep([1, "stamp"], survey);
   expect([standing.of([1, "stamp"]), standing.of([2, "stamp"])]).toEqual([survey, undefined]);
   steady.nowMs += MINUTE;
