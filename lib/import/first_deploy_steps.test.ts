@@ -62,11 +62,11 @@ test.each<[string, Files, string[], string?]>([
     "main.go":
       'package main\nimport _ "net/http/pprof"\ngo http.ListenAndServe(":9999", nil)\nhttp.ListenAndServe(":80", mux)',
   }, ["must main.go:4"]],
-  ["a key for callers that nothing sets is asked for", {
+  ["a deploy needs the key for callers that nothing sets", {
     ...GO,
     "main.go":
       'package main\nhttp.ListenAndServe(os.Getenv("PORT"), guard(os.Getenv("API_KEY"), os.Getenv("MAPS_API_KEY")))',
-  }, ["must main.go:2", "cell secret set shop API_KEY --new", "!MAPS_API_KEY"]],
+  }, ["must main.go:2", "cell secret set shop API_KEY --new", 'secrets = ["API_KEY"]', "!MAPS_API_KEY"]],
   ["the router of a PHP site's README hides the other scripts", {
     "README.md": "Run `php -S localhost:8080 index.php`.",
     "index.php": "<?php dispatch();",
@@ -75,11 +75,11 @@ test.each<[string, Files, string[], string?]>([
     "README.md": "php -S localhost:8080 index.php",
     "index.php": "<?php if (is_file($path)) return false;",
   }, ["!'index.php', '', true]"]],
-  ["Hibernate's mode in a Compose file drops the tables", {
+  ["Hibernate's mode in a Compose file does not drop the tables", {
     "compose.yml": {
       services: { web: { image: "a", ports: [80], environment: ["SPRING_JPA_HIBERNATE_DDL_AUTO=create-drop"] } },
     },
-  }, ["must compose.yml", 'SPRING_JPA_HIBERNATE_DDL_AUTO = "update"']],
+  }, ["!create-drop", 'SPRING_JPA_HIBERNATE_DDL_AUTO = "update"']],
   ["a Go program that migrates runs before each release", {
     ...GO,
     "cmd/migrate/main.go": 'package main\nif os.Args[1] == "up" { m.Up() }',

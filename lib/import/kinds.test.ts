@@ -26,6 +26,7 @@ function imported(files: Files): string {
     const data = typeof content === "string" || content instanceof Buffer ? content : JSON.stringify(content);
     writeFileSync(join(project.path, name), data, { mode: 0o755 });
   }
+  project = new ProjectFolder(project.path);
   using restore = new DisposableStack();
   restore.adopt(process.env["PATH"], (saved) => process.env["PATH"] = saved);
   process.env["PATH"] = join(project.path, "../bin");

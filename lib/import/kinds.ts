@@ -32,16 +32,17 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
   const found = proposeSettings(project, from);
   // A deploy watches `project` for the files that the settings depend on, and the search for omissions reads all sources.
   const unwatched = new ProjectFolder(project.path);
+  const completed = withMissingVariables(unwatched, found);
   const todos = [
     ...exampleFileTodos(unwatched, found),
-    ...withMissingVariables(unwatched, found),
+    ...completed.todos,
     ...omissionTodos(unwatched, found, PROGRAM_KINDS),
     ...unrunMigrationTodos(unwatched, found),
     ...alembicUrlTodos(unwatched),
     ...otherPlatformTodos(unwatched, found),
     ...sqliteTableTodos(unwatched, found),
   ];
-  return { ...found, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
+  return { ...completed, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
 }
 
 /** Like `proposeImport`, without the search for omissions, which reads all sources. */

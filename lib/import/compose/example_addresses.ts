@@ -66,7 +66,8 @@ export function connectUnset({ unset, passwords, notes }: Context, services: rea
     const { user, password, database = "" } = loginOf(server);
     const { port } = server.server!;
     const named = (...endings: string[]): string[] => endings.map((ending) => address.replace(/[A-Z]+$/, ending));
-    const [scheme, place] = [SCHEMES.get(port), `${server.key}:${port}/${database}`];
+    const scheme = SCHEMES.get(port);
+    const place = `${server.key}:${port}/${database}`;
     const login = password ? `${user}:${password}` : user;
     fill(
       client,

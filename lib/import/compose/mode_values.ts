@@ -7,6 +7,8 @@ const OFF: Counterparts = new Map(
   Object.entries({ true: "false", True: "False", TRUE: "FALSE", on: "off", On: "Off", yes: "no", Yes: "No", 1: "0" }),
 );
 const ON: Counterparts = new Map([...OFF].map(([on, off]) => [off, on]));
+/** Matches the variables with whose values for development Hibernate drops all tables at each start. */
+export const SCHEMA_MODE: RegExp = /_(?:DDL_?AUTO|HBM2DDL_AUTO|DATABASE_GENERATION|SCHEMA_MANAGEMENT_STRATEGY)$/;
 /** The names of the variables that choose a mode, each with its values for development and their counterparts. */
 const MODES: readonly [names: RegExp, values: Counterparts][] = [
   [
@@ -16,11 +18,7 @@ const MODES: readonly [names: RegExp, values: Counterparts][] = [
   ],
   [/(?:^|_)DEBUG(?:_MODE|_ENABLED)?$/, OFF],
   [/^GIN_MODE$/, new Map([["debug", "release"]])],
-  // Hibernate would drop all tables at each start.
-  [
-    /_(?:DDL_?AUTO|HBM2DDL_AUTO|DATABASE_GENERATION)$/,
-    new Map(["create", "create-drop", "drop-and-create"].map((mode) => [mode, "update"])),
-  ],
+  [SCHEMA_MODE, new Map(["create", "create-drop", "drop", "drop-and-create"].map((mode) => [mode, "update"]))],
 ];
 const GUARD = /(?:AUTH(?:ENTICATION)?|LOGIN|CSRF|SECURITY)/.source;
 /** Matches the switches that production needs off. */

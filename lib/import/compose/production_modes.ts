@@ -1,11 +1,14 @@
 /** Keeps the development mode of a laptop's env file from the server. Such a mode shows secrets, or skips logins. */
 import type { Context } from "./context.ts";
-import { productionValue } from "./mode_values.ts";
+import { productionValue, SCHEMA_MODE } from "./mode_values.ts";
 import type { Service } from "./service.ts";
 
 const DEVELOPMENT_SERVER = /\b(?:(?:run|yarn|pnpm|fastapi|next|nuxt) (?:start:)?dev|runserver|nodemon)\b| --reload\b/;
 
-/** Replaces the modes that come from an env file or the shell. The user decides about those of the Compose file. */
+/**
+ * Replaces the modes that come from an env file or the shell. The user decides about those of the Compose file, except
+ * one that deletes the data.
+ */
 export function chooseProductionModes({ notes }: Context, services: readonly Service[]): void {
   for (const { name: service, env, entry, commands } of services) {
     const stage = entry.get("build").get("target");
@@ -32,7 +35,7 @@ export function chooseProductionModes({ notes }: Context, services: readonly Ser
       }
       const value = productionValue(name, text);
       if (value === undefined) continue;
-      if (lines.includes(`${name}=${text}`)) {
+      if (lines.includes(`${name}=${text}`) && !SCHEMA_MODE.test(name)) {
         notes.demand(
           at,
           `${service} runs with ${name}=${text}. For production, write this instead`,

@@ -52,7 +52,9 @@ export function sqliteTableTodos(project: ProjectFolder, { files: [file, ...othe
   if (path === undefined || others.length + more.length > 0 || isPlanned || project.hasFile(path)) return [];
   // The file of a migration also has the statements that undo it.
   const scripts = unrunScripts(project.path, "sqlite").map((one) => one.path).filter((one) => !/(?:^|\/)\d/.test(one));
-  const [database, ...inputs] = [path, ...scripts].map((one) => shellText(`./${one}`, "sh"));
+  const quoted = (file: string): string => shellText(`./${file}`, "sh");
+  const database = quoted(path);
+  const inputs = scripts.map(quoted);
   return scripts.slice(0, 1).map((at) => ({
     text: `Nothing creates the tables of ${path}. Install sqlite3 on each node, and add below [cell]:`,
     lines: [

@@ -53,7 +53,8 @@ export function withoutData(npm: NpmProject, given: Recipe, sources: readonly So
 
 /** Leaves the database to `before_release`. Scripts for Vercel migrate it in their build. */
 function withoutMigration(npm: NpmProject, recipe: Recipe): Recipe {
-  const [[, , script = ""] = []] = npm.ownBuild();
+  // The command has the form `npm run SCRIPT`.
+  const script = npm.ownBuild()[0]?.[2] ?? "";
   const names = [script, `post${script}`].filter((name) => npm.scripts.has(name));
   const steps = names.flatMap((name) => npm.expanded(`npm run ${name}`).split(/ *&& */));
   const { kept = ["true"], left } = Object.groupBy(steps, (step) => WRITES_DATABASE.test(step) ? "left" : "kept");

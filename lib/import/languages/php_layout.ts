@@ -31,7 +31,7 @@ export function servedFolder(project: ProjectFolder): string | undefined {
   const inner = innerIndexes(project);
   const hasScripts = project.list(".").some((name) => name.endsWith(".php") && !TOOL_FILE.test(name));
   if (pagesIn(project, "public").length > 0) return "public";
-  // What lies beside a folder such as `api/public` is private.
+  // A deeper index, such as that of `api/public`, does not count: serving the top would publish the files beside it.
   const hasInnerPage = inner.some((path) => dirname(dirname(path)) === ".");
   if (pagesIn(project, ".").length > 0 || (hasInnerPage && (hasScripts || project.hasFile("index.html")))) {
     return ".";

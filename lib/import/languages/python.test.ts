@@ -17,7 +17,7 @@ function recipeOf(files: Record<string, string>, line?: string): Recipe {
     mkdirSync(dirname(join(project.path, name)), { recursive: true });
     writeFileSync(join(project.path, name), text);
   }
-  return PYTHON.recipe(project, line)!;
+  return PYTHON.recipe(new ProjectFolder(project.path), line)!;
 }
 
 function linesOf({ todos = [] }: Recipe): string[] {

@@ -39,6 +39,7 @@ export function serviceProposal(project: ProjectFolder, given: Recipe, placement
   const disposable = (recipe.disposable ?? caches).filter((cache) => !data.some((path) => path.startsWith(cache)));
   const file = join(folder, "cell.toml");
   const envFile = ENV_FILES.find((file) => secretNames(project, recipe, file).length > 0);
+  const published = envFile === undefined ? [] : publishedKeys(project, recipe, envFile);
   const settings = [
     { table: "cell", comment: `${title}. Written by cell import; see cell help guide import.` },
     ...setting("cell", "name", name),
@@ -99,10 +100,15 @@ export function serviceProposal(project: ProjectFolder, given: Recipe, placement
     ...when(envFile !== undefined, {
       text:
         `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,
-      lines: envFile === undefined ? [] : secretCommands(project, recipe, name, envFile),
+      lines: envFile === undefined ? [] : secretCommands(project, recipe, name, envFile, published),
       isEssential: true,
     }),
-    ...envFile === undefined ? [] : publishedKeyTodos(project, recipe, name, envFile),
+    ...when(published.length > 0, {
+      text: "Git has this file, so its keys are no secret. Give each a new, random value:",
+      lines: published.map((key) => `cell secret set ${name} ${key} --new`),
+      at: envFile,
+      isEssential: true,
+    }),
     ...when(
       http !== undefined,
       optional(`To publish ${name}, add below [cell.http] in ${file}:`, 'hosts = ["example.com"]'),
@@ -146,8 +152,17 @@ function productionModes(project: ProjectFolder, recipe: Recipe): Variables {
   return Object.fromEntries(modes);
 }
 
-/** The commands that make a file's variables secrets. A secret would override a variable of the recipe. */
-function secretCommands(project: ProjectFolder, recipe: Recipe, service: string, file: string): string[] {
+/**
+ * The commands that make a file's variables secrets. They remove those that would override a variable of the recipe, and
+ * the `published` keys, so that a deploy fails until these have new values.
+ */
+function secretCommands(
+  project: ProjectFolder,
+  recipe: Recipe,
+  service: string,
+  file: string,
+  published: readonly string[],
+): string[] {
   const variables = parseEnvironment([], project.text(file), file);
   const isTaken = (name: string): boolean => name in variables && !isPlaceholder(variables[name]!);
   const overriding = Object.entries(recipe.env ?? {}).filter(([name, value]) =>
@@ -161,23 +176,18 @@ function secretCommands(project: ProjectFolder, recipe: Recipe, service: string,
     ...when(
       taken.length > 0,
       `cell secret set ${service} --env-file ${file} --new`,
-      ...overriding.map(([name]) => `cell secret rm ${service} ${name}`),
+      ...[...overriding.map(([name]) => name), ...published].map((name) => `cell secret rm ${service} ${name}`),
     ),
     ...asked.map((name) => `cell secret set ${service} ${name} --new`),
   ];
 }
 
-/** Asks to replace the signing keys of an env file that git has. Whoever can read the repository could forge logins. */
-function publishedKeyTodos(project: ProjectFolder, recipe: Recipe, service: string, file: string): Todo[] {
+/** The signing keys of an env file that git has. Whoever can read the repository could forge logins with them. */
+function publishedKeys(project: ProjectFolder, recipe: Recipe, file: string): string[] {
   const variables = parseEnvironment([], project.text(file), file);
   const keys = secretNames(project, recipe, file)
     .filter((name) => (SIGNING_KEY.test(name) || name.endsWith("JWT_KEY")) && !isPlaceholder(variables[name]!));
-  return when(keys.length > 0 && isCommitted(project, file), {
-    text: "Git has this file, so its keys are no secret. Replace each with a new, random one:",
-    lines: keys.map((name) => `cell secret set ${service} ${name} --new`),
-    at: file,
-    isEssential: true,
-  });
+  return keys.length > 0 && isCommitted(project, file) ? keys : [];
 }
 
 /** The variables of a file that have a value, and that neither Cell, the recipe nor the build provides. */

@@ -18,11 +18,28 @@ export interface Source {
   readonly text: string;
 }
 
+/** The paths that `readSources` has found below each root, and the files that it has read. */
+interface Search {
+  readonly paths: Map<string | undefined, readonly string[]>;
+  readonly sources: Map<string, Source>;
+}
+
+/** An import searches the project for each of its programs, and would otherwise read all files as often. */
+const searches = new WeakMap<ProjectFolder, Search>();
+
 /**
  * Reads the sources whose names match, the topmost first. Tests, dependencies and unreadable files are left out. A
  * `root` has only the program's code, so no name below it is skipped: Java has packages such as `com/example`.
+ * Only a new `ProjectFolder` sees the changes since an earlier call.
  */
 export function readSources(project: ProjectFolder, names: RegExp, root?: string): Source[] {
+  const { paths, sources } = searches.getOrInsertComputed(project, () => ({ paths: new Map(), sources: new Map() }));
+  return paths.getOrInsertComputed(root, () => pathsBelow(project, root))
+    .filter((path) => names.test(path))
+    .map((path) => sources.getOrInsertComputed(path, () => readSource(project, path)));
+}
+
+function pathsBelow(project: ProjectFolder, root: string | undefined): string[] {
   const paths = [root ?? "."];
   for (let index = 0; index < paths.length && paths.length < PATHS_MAX; index++) {
     const folder = paths[index]!;
@@ -31,13 +48,15 @@ export function readSources(project: ProjectFolder, names: RegExp, root?: string
       ...inner.filter((name) => root !== undefined || !SKIPPED_NAME.test(name)).map((name) => join(folder, name)),
     );
   }
-  return paths.filter((path) => names.test(path)).map((path) => {
-    const lines = tolerating(CellError, () => project.text(path))?.split("\n") ?? [];
-    return {
-      path,
-      text: lines.map((line) => line.length > LINE_LENGTH_MAX || COMMENT.test(line) ? "" : line).join("\n"),
-    };
-  });
+  return paths;
+}
+
+function readSource(project: ProjectFolder, path: string): Source {
+  const lines = tolerating(CellError, () => project.text(path))?.split("\n") ?? [];
+  return {
+    path,
+    text: lines.map((line) => line.length > LINE_LENGTH_MAX || COMMENT.test(line) ? "" : line).join("\n"),
+  };
 }
 
 /** The position of the first match, as `FILE:LINE`. */

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { abbreviatedList } from "../../base/mod.ts";
 import { SIGNING_KEY } from "../compose/mod.ts";
 import { fixedHostsTodos, readSources } from "../languages/mod.ts";
-import type { Import, ProjectFolder, Todo } from "../proposal/mod.ts";
+import { type Import, type ProjectFolder, setting, type SettingsFile, type Todo } from "../proposal/mod.ts";
 import { type OwnProgram, ownPrograms } from "./own_programs.ts";
 import { isSecret } from "./secret_variables.ts";
 
@@ -17,21 +17,42 @@ const USUAL_VALUES: readonly (readonly [names: RegExp, value: string])[] = [
 /** Matches the names under which a program has the key of its own callers. */
 const CALLERS_KEY = /^(?:API|ADMIN|AUTH)_(?:KEY|TOKEN|PASSWORD)$/;
 
-/** Returns the todos of an import, with a step for each variable that a program needs and nothing sets. */
-export function withMissingVariables(project: ProjectFolder, found: Import): Todo[] {
+/** The variables that a program needs and nothing sets. */
+interface Missing {
+  readonly todos: readonly Todo[];
+  /** The secrets without which the program may run, and let everybody in. */
+  readonly keys: readonly string[];
+}
+
+/**
+ * Adds a step for each variable that a program needs and nothing sets. The keys among them become `secrets`, so that a
+ * deploy fails for a user who has skipped the step.
+ */
+export function withMissingVariables(project: ProjectFolder, found: Import): Import {
   const asked = found.todos.flatMap(({ lines = [], isEssential }) => isEssential ? lines : []);
-  const programs = ownPrograms(project, found);
+  const missing = new Map(ownPrograms(project, found).map((program) => [program.file, missingOf(program, asked)]));
   // The recipe for Django has this step itself.
-  const hasImage = programs.some(({ file }) => file.settings.some(({ key }) => key === "image"));
+  const hasImage = missing.keys().some(({ settings }) => settings.some(({ key }) => key === "image"));
   const added = [
-    ...programs.flatMap((program) => todosOf(program, asked)),
+    ...missing.values().flatMap(({ todos }) => todos),
     ...hasImage ? fixedHostsTodos(readSources(project, /settings(?:\/\w+)?\.py$/)) : [],
   ];
   const lines = added.flatMap(({ lines = [] }) => lines);
-  return [...found.todos.filter((todo) => todo.isEssential || !lines.includes(todo.lines?.[0] ?? "")), ...added];
+  return {
+    ...found,
+    files: found.files.map((file) => withSecrets(file, missing.get(file)?.keys ?? [])),
+    todos: [...found.todos.filter((todo) => todo.isEssential || !lines.includes(todo.lines?.[0] ?? "")), ...added],
+  };
 }
 
-function todosOf({ name: service, file, facts, reads, isProvided }: OwnProgram, asked: readonly string[]): Todo[] {
+function withSecrets(file: SettingsFile, names: readonly string[]): SettingsFile {
+  const listed = file.settings.find(({ table, key }) => table === "cell" && key === "secrets");
+  if (listed === undefined) return { ...file, settings: [...file.settings, ...setting("cell", "secrets", names)] };
+  const value = [...listed.value as readonly string[], ...names];
+  return { ...file, settings: file.settings.map((one) => one === listed ? { ...one, value } : one) };
+}
+
+function missingOf({ name: service, file, facts, reads, isProvided }: OwnProgram, asked: readonly string[]): Missing {
   const command = (name: string): string => `cell secret set ${service} ${name} --new`;
   const isOpen = (name: string): boolean =>
     !isProvided(name) && !asked.includes(command(name)) && (facts.isExample || !facts.variables.has(name));
@@ -55,7 +76,7 @@ function todosOf({ name: service, file, facts, reads, isProvided }: OwnProgram, 
   const others = ofExample.filter(([name]) => isPrivate(name) && isOptional(name) && !guards.has(name));
   const step = (all: readonly (readonly [string, string])[], text: string, lineOf: (name: string) => string): Todo[] =>
     all.length === 0 ? [] : [{ text, lines: all.map(([name]) => lineOf(name)), at: all[0]![1], isEssential: true }];
-  return [
+  const todos = [
     ...step([...keys], "The program signs with a key, and nothing sets it. Give it a long random text:", command),
     ...step([...guards], "Nothing sets this key. If the program checks its callers by it, all may get in:", command),
     ...step(
@@ -77,4 +98,5 @@ function todosOf({ name: service, file, facts, reads, isProvided }: OwnProgram, 
       isEssential: false,
     })),
   ];
+  return { todos, keys: [...keys.keys(), ...guards.keys()] };
 }

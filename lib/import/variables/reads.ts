@@ -37,7 +37,7 @@ const PLACEHOLDER = /\$\{(?!HOME\})([A-Z][A-Z\d_]*)\}/g;
 export class VariableReads {
   /** The variables without which the program does not start, with the positions of their reads. */
   readonly required: ReadonlyMap<string, string>;
-  /** Those of them that the settings of Spring or Quarkus name. */
+  /** The required variables that a settings file of Spring or Quarkus reads as `${NAME}`. */
   readonly placeholders: ReadonlyMap<string, string>;
   readonly #sources: readonly Source[];
 

@@ -1,6 +1,7 @@
-import { test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
+import { ProjectFolder } from "../proposal/mod.ts";
 import { expectParts, type Files, importFiles } from "../testing/import_files.ts";
 
 let root: string;
@@ -136,6 +137,22 @@ test.each([true, false])("a signing key in .env is replaced if git has that file
   await Bun.$`git init -q && git add -f ${isCommitted ? [".env"] : []}`.cwd(root).quiet();
   expectParts(importFiles(root, files), [
     `${isCommitted ? "" : "!"}cell secret set shop JWT_KEY --new`,
+    `${isCommitted ? "" : "!"}--env-file .env --new; cell secret rm shop JWT_KEY`,
     "!shop COLOUR",
   ]);
+});
+
+test("a source and its folder are read as often among twelve programs as among two", () => {
+  const readsAmong = (count: number): number[] => {
+    const names = Array.from({ length: count }, (_, index) => `part${index}`);
+    const services = Object.fromEntries(names.map((name) => [name, { build: name }]));
+    const files = names.flatMap((name) => [[`${name}/Dockerfile`, "FROM node"], [`${name}/src/app.js`, "run();"]]);
+    using text = spyOn(ProjectFolder.prototype, "exactText");
+    using list = spyOn(ProjectFolder.prototype, "list");
+    importFiles(`${root}${count}`, { "compose.yml": { services }, ...Object.fromEntries(files) });
+    return [text, list].map(({ mock }) => mock.calls.filter(([path]) => path.startsWith("part0/src")).length);
+  };
+  const amongTwo = readsAmong(2);
+  expect(amongTwo).not.toContain(0);
+  expect(readsAmong(12)).toEqual(amongTwo);
 });

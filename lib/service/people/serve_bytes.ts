@@ -21,6 +21,7 @@ export async function* serveBytes(
       yield* input;
     }, peer)
   );
+  link.hasGrowingWindows = true;
   server.accept(link);
   try {
     yield* await output.promise;
