@@ -1,8 +1,8 @@
-import { afterEach, expect, setSystemTime, test } from "bun:test";
+import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
 import { CellError, DAY } from "../base/mod.ts";
 import { EXECUTIONS_MAX } from "./engine.ts";
 import { CRASHES_MAX, STEPS_MAX } from "./execution.ts";
-import { KEPT_SIGNALS_MAX } from "./run_table.ts";
+import { KEPT_SIGNALS_MAX, type StepRow } from "./run_table.ts";
 import { sleep, step, TestService, wait } from "./testing/test_service.ts";
 import { VALUE_LENGTH_MAX } from "./values.ts";
 
@@ -292,3 +292,25 @@ test("a stop waits for the step under way, begins no other, and releases those w
   service.restart();
   expect([await service.result("a"), effects]).toEqual(["receipt", ["charge", "ship"]]);
 });
+
+test.each([["steps", (name: string) => step(name, () => {})], ["sleeps", (name: string) => sleep(name, "1h")]])(
+  "a replay of many %s side by side does not compare each with all others",
+  async (_, perform) => {
+    const count = 400;
+    service = new TestService(async () => {
+      await Promise.all(Array.from({ length: count }, (_, index) => perform(`${index}`)));
+      await sleep("last", "1h");
+    });
+    await service.start("a");
+    await service.advance(0);
+    const { table } = service.engine;
+    const stepsOf = table.stepsOf.bind(table);
+    let reads = 0;
+    const counted = (row: StepRow): StepRow =>
+      new Proxy(row, { get: (...access) => (reads++, Reflect.get(...access)) });
+    using _spy = spyOn(table, "stepsOf").mockImplementation((run) => stepsOf(run).map(counted));
+    await service.advance(DAY);
+    expect(await service.state("a")).toBe("done");
+    expect(reads).toBeLessThan(150 * count);
+  },
+);

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { CellError, durationMsOf, jsonText } from "../base/mod.ts";
+import { CellError, durationMsOf, jsonText, MinHeap } from "../base/mod.ts";
 import { isTransient } from "../rpc/mod.ts";
 import { ONE_WAIT_ADVICE, retryDelayMs, STEP_NAME_LENGTH_MAX, type WorkflowShape } from "../schema/mod.ts";
 import { attempt, onceOf, type StepFunction } from "./attempt.ts";
@@ -74,7 +74,7 @@ export class Execution {
   readonly #waiting: WaitingSteps;
   /** The number of waits for each signal so far, and whether the workflow still lacks the outcome of the last. */
   readonly #waits = new Map<string, { readonly count: number; isOpen: boolean }>();
-  readonly #ready: Ready[] = [];
+  readonly #ready = new MinHeap<Ready>((one, other) => one.step.ended! < other.step.ended!);
   /** The errors that the workflow has received since it last asked for a step, by the failed step. */
   readonly #latestErrors = new Map<StepRow, Error>();
   /** The number of attempts under way, and of the promises given to `during`. */
@@ -202,7 +202,7 @@ export class Execution {
       };
       // `work` throws only if the journal or the copies fail, which is nothing that the workflow should handle.
       (step.ended === null ? work(step) : Promise.resolve()).then(
-        () => void (step.ended !== null && this.#ready.push({ step, deliver })),
+        () => void (step.ended !== null && this.#ready.add({ step, deliver })),
         () => this.stop(),
       );
     });
@@ -347,9 +347,11 @@ export class Execution {
         ending.kind === "failed" ? { ...ending, unhandled: this.#unhandled(ending.thrown) } : ending,
       );
     }
-    if (this.#ready.length > 0) {
+    const ready = this.#ready.first;
+    if (ready !== undefined) {
+      this.#ready.removeFirst();
       this.#scheduleTurn();
-      return this.#ready.sort((a, b) => b.step.ended! - a.step.ended!).pop()!.deliver();
+      return ready.deliver();
     }
     if (this.#waiting.isEmpty) return;
     if (this.#waiting.resumeEarliest(Date.now())) return this.#scheduleTurn();
@@ -366,7 +368,7 @@ export class Execution {
   #unhandled(thrown: unknown): string[] {
     // A release that throws during the replay has not reached the steps that have handled a failure.
     const notReached = [...this.#steps.values()].filter(({ name }) => !this.#usedNames.has(name));
-    const unseen = this.#ready.map(({ step }) => step).filter(({ state }) => state === "failed");
+    const unseen = this.#ready.items.map(({ step }) => step).filter(({ state }) => state === "failed");
     return [...unseen, ...this.#latestErrors.keys()]
       .filter((step) => step.attempts > 0 || this.#latestErrors.get(step) === thrown)
       .filter((step) => notReached.every(({ begun }) => begun < step.ended!)).map(({ name }) => name);

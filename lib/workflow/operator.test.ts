@@ -1,6 +1,7 @@
-import { afterEach, expect, test } from "bun:test";
+import { afterEach, expect, spyOn, test } from "bun:test";
 import { CellError, DAY } from "../base/mod.ts";
 import type { EventType, WorkflowShape } from "../schema/mod.ts";
+import { COMPARED_RUNS_AT_ONCE } from "./misfits.ts";
 import { step, TestService, wait } from "./testing/test_service.ts";
 
 let service: TestService;
@@ -146,4 +147,39 @@ test.each([false, true])("a run goes on without a stored step only if that was a
   expect([await service.state("a"), payments]).toEqual(isAccepted ? ["done", 1] : ["failed", 0]);
   await service.operator.retryRuns({});
   expect(await service.result("a")).toBe(1);
+});
+
+test("lists and summaries read no arguments or results, and only the latest step of a run", async () => {
+  const large = "x".repeat(10_000);
+  service = new TestService(async (id: string) => {
+    for (let index = 0; index < 100; index++) await step(`step ${index}`, () => large);
+    if (id === "failed") throw new Error("broken");
+    return large;
+  });
+  await Promise.all([service.start("done", large), service.start("failed", large)]);
+  await service.advance(0);
+  const { engine: { journal }, operator } = service;
+  using all = spyOn(journal, "all");
+  using get = spyOn(journal, "get");
+  const readLength = (): number => JSON.stringify([all.mock.results, get.mock.results]).length;
+  const failed = { key: "failed", step: "step 99", error: "broken" };
+  expect(await operator.runs({}, 10)).toMatchObject([failed, { key: "done", step: "step 99", error: null }]);
+  expect(operator.runSummary().lastFailed).toMatchObject(failed);
+  expect(readLength()).toBeLessThan(2000);
+  expect((await operator.runs({ key: "done" }, 10))[0]!.steps).toHaveLength(100);
+  expect(readLength()).toBeLessThan(3 * large.length);
+});
+
+test("the check of a release lets the service go on between its runs, and counts each run once", async () => {
+  const count = 2 * COMPARED_RUNS_AT_ONCE + 1;
+  const shape = shapeOf({ "ship *": VOID, "wait confirmed": VOID });
+  service = new TestService(async () => {
+    await Promise.all([step("ship 1", () => {}), step("ship 2", () => {})]);
+    await wait("confirmed");
+  }, { shape });
+  await Promise.all(Array.from({ length: count }, (_, index) => service.start(`${index}`)));
+  await service.advance(0);
+  const misfits = service.operator.runMisfits({ order: shapeOf({ "wait confirmed": VOID }) }, false);
+  expect(await Promise.race([misfits, new Promise((resolve) => setImmediate(resolve, "a turn"))])).toBe("a turn");
+  expect(await misfits).toEqual([{ workflow: "order", problem: 'the step "ship *" is gone', runs: count }]);
 });

@@ -4,8 +4,18 @@ import { parseWorkflows } from "../schema/mod.ts";
 import type { Engine } from "./engine.ts";
 import { findMisfits, forgetLackingSteps } from "./misfits.ts";
 import type { RunFilter, RunRequests, RunView, StepView } from "./requests.ts";
-import { type RunRow, type StepRow, UNFINISHED } from "./run_table.ts";
+import { type RunRow, UNFINISHED } from "./run_table.ts";
 import { decodeError } from "./values.ts";
+
+/** The queries for views. They leave out arguments and results, each of which may have megabytes. */
+const RUN_VIEW = `
+  SELECT workflow, key, state, startedAtMs, endedAtMs, iif(state = 'waiting', dueAtMs, NULL) AS dueAtMs,
+    (SELECT name FROM steps WHERE run = id ORDER BY begun DESC LIMIT 1) AS step,
+    iif(state = 'failed', outcome, NULL) AS error
+  FROM runs WHERE id = ?`;
+const STEP_VIEWS = `
+  SELECT name, state, attempts, startedAtMs, endedAtMs, dueAtMs, iif(state = 'done', NULL, outcome) AS error
+  FROM steps WHERE run = ? ORDER BY begun`;
 
 /** Answers an operator's requests. */
 export function operatorRequests(engine: Engine): RunRequests {
@@ -24,22 +34,26 @@ export function operatorRequests(engine: Engine): RunRequests {
     await journal.saved();
     return count;
   };
+  const runView = (id: number): RunView => withMessage(journal.get<RunView>(RUN_VIEW, id)!);
+  const stepViews = (id: number): StepView[] => journal.all<StepView>(STEP_VIEWS, id).map(withMessage);
   return {
     async runs(filter, limit) {
       const [where, values] = conditionOf(filter);
-      const runs = journal.all<RunRow>(`SELECT * FROM runs WHERE ${where} ORDER BY id DESC LIMIT ?`, ...values, limit);
-      const views = runs.map((run) => runView(run, table.stepsOf(run.id), filter.key !== undefined));
+      // An index has the ids, so SQLite sorts the ended runs without reading them.
+      const sql = `SELECT id FROM runs WHERE ${where} ORDER BY id DESC LIMIT ?`;
+      const views = journal.all<{ id: number }>(sql, ...values, limit)
+        .map(({ id }) => ({ ...runView(id), ...filter.key !== undefined && { steps: stepViews(id) } }));
       await journal.saved();
       return views;
     },
     runSummary() {
       const failed = "FROM runs WHERE state = 'failed' AND endedAtMs IS NOT NULL";
-      const last = journal.get<RunRow>(`SELECT * ${failed} ORDER BY endedAtMs DESC LIMIT 1`);
+      const last = journal.get<{ id: number }>(`SELECT id ${failed} ORDER BY endedAtMs DESC LIMIT 1`);
       return {
         running: engine.running,
         dueAtMs: table.nextDueAtMs(-Infinity),
         failed: journal.get<{ count: number }>(`SELECT count(*) AS count ${failed}`)!.count,
-        lastFailed: last === undefined ? null : runView(last, table.stepsOf(last.id), false),
+        lastFailed: last === undefined ? null : runView(last.id),
       };
     },
     retryRuns(filter) {
@@ -48,7 +62,7 @@ export function operatorRequests(engine: Engine): RunRequests {
     },
     cancelRuns: (filter) => change(filter, UNFINISHED, ({ id }) => engine.cancel(id)),
     async runMisfits(workflows, isAccepted) {
-      const misfits = findMisfits(engine, parseWorkflows(workflows), isAccepted);
+      const misfits = await findMisfits(engine, parseWorkflows(workflows), isAccepted);
       await journal.saved();
       return misfits;
     },
@@ -73,34 +87,7 @@ function conditionOf(filter: RunFilter): [sql: string, values: string[]] {
   return [[isEnded, ...given.map((column) => `${column} = ?`)].join(" AND "), given.map((column) => filter[column]!)];
 }
 
-function runView(run: RunRow, stored: StepRow[], hasSteps: boolean): RunView {
-  const { workflow, key, state, startedAtMs, endedAtMs } = run;
-  const steps = stored.sort((a, b) => a.begun - b.begun);
-  return {
-    workflow,
-    key,
-    state,
-    startedAtMs,
-    endedAtMs,
-    dueAtMs: state === "waiting" ? run.dueAtMs : null,
-    step: steps.at(-1)?.name ?? null,
-    error: messageOf(state === "failed" ? run.outcome : null),
-    ...hasSteps && { steps: steps.map(stepView) },
-  };
-}
-
-function stepView({ name, state, attempts, startedAtMs, endedAtMs, dueAtMs, outcome }: StepRow): StepView {
-  return {
-    name,
-    state,
-    attempts,
-    startedAtMs,
-    endedAtMs,
-    dueAtMs,
-    error: messageOf(state === "done" ? null : outcome),
-  };
-}
-
-function messageOf(error: string | null): string | null {
-  return error === null ? null : withoutSecrets(decodeError(error).message).toWellFormed();
+/** Turns a row of `RUN_VIEW` or `STEP_VIEWS` into its view. */
+function withMessage<View extends { error: string | null }>(row: View): View {
+  return { ...row, error: row.error === null ? null : withoutSecrets(decodeError(row.error).message).toWellFormed() };
 }

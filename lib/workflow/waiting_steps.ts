@@ -1,32 +1,45 @@
+import { MinHeap } from "../base/mod.ts";
 import type { SignalRow, StepRow } from "./run_table.ts";
 
 interface Waiter {
-  readonly step: StepRow;
-  /** The name of the signal that it waits for, besides its time. */
-  readonly signal: string | undefined;
+  /** Infinity if it waits only for a signal. */
+  readonly dueAtMs: number;
+  /** Its position among the waiters, which decides between equal times. */
+  readonly order: number;
+  isResumed: boolean;
   resume(signal: SignalRow | undefined): void;
 }
 
 /** The steps of an execution that wait for a time or a signal. */
 export class WaitingSteps {
-  readonly #waiters = new Set<Waiter>();
+  /** All waiters. One that a signal has resumed stays until it is the first, and is then removed. */
+  readonly #byTime = new MinHeap<Waiter>((one, other) =>
+    one.dueAtMs === other.dueAtMs ? one.order < other.order : one.dueAtMs < other.dueAtMs
+  );
+  /** The name of the signal that a waiter waits for, besides its time. A run has one open wait for each name. */
+  readonly #signalNames = new Map<Waiter, string>();
+  #added = 0;
 
   /** `firstSignal` returns the oldest signal of a name that is kept for the run. */
   constructor(private readonly firstSignal: (name: string) => SignalRow | undefined) {}
 
   get isEmpty(): boolean {
-    return this.#waiters.size === 0;
+    return this.#byTime.first === undefined;
   }
 
   /** The earliest time of a step; null if all wait only for signals. */
   get dueAtMs(): number | null {
-    const earliest = [...this.#waiters].reduce((at, { step }) => Math.min(at, step.dueAtMs ?? Infinity), Infinity);
+    const earliest = this.#byTime.first?.dueAtMs ?? Infinity;
     return earliest === Infinity ? null : earliest;
   }
 
   /** Resolves with the signal, or with undefined at the step's time. */
   add(step: StepRow, signal?: string): Promise<SignalRow | undefined> {
-    return new Promise((resume) => this.#waiters.add({ step, signal, resume }));
+    return new Promise((resume) => {
+      const waiter = { dueAtMs: step.dueAtMs ?? Infinity, order: this.#added++, isResumed: false, resume };
+      this.#byTime.add(waiter);
+      if (signal !== undefined) this.#signalNames.set(waiter, signal);
+    });
   }
 
   /**
@@ -34,20 +47,31 @@ export class WaitingSteps {
    * service was down, and the workflow has to see them in the order in which a running service would have.
    */
   resumeEarliest(nowMs: number): boolean {
-    let first: { waiter: Waiter; signal: SignalRow | undefined; atMs: number; order: number } | undefined;
-    for (const waiter of this.#waiters) {
-      const dueAtMs = waiter.step.dueAtMs ?? Infinity;
-      const kept = waiter.signal === undefined ? undefined : this.firstSignal(waiter.signal);
-      const signal = kept !== undefined && kept.sentAtMs <= dueAtMs ? kept : undefined;
-      if (signal === undefined && dueAtMs > nowMs) continue;
-      const [atMs, order] = signal === undefined ? [dueAtMs, Infinity] : [signal.sentAtMs, signal.id];
-      if (first === undefined || atMs < first.atMs || (atMs === first.atMs && order < first.order)) {
-        first = { waiter, signal, atMs, order };
-      }
-    }
-    if (first === undefined) return false;
-    this.#waiters.delete(first.waiter);
-    first.waiter.resume(first.signal);
+    const earliest = this.#byTime.first;
+    const due = earliest !== undefined && earliest.dueAtMs <= nowMs ? earliest : undefined;
+    const signalled = this.#firstSignalled();
+    if (signalled !== undefined && signalled.signal.sentAtMs <= (due?.dueAtMs ?? Infinity)) {
+      this.#resume(signalled.waiter, signalled.signal);
+    } else if (due !== undefined) this.#resume(due, undefined);
+    else return false;
     return true;
+  }
+
+  /** The earliest signal that came before the timeout of its wait. */
+  #firstSignalled(): { waiter: Waiter; signal: SignalRow } | undefined {
+    const signalled = [...this.#signalNames].flatMap(([waiter, name]) => {
+      const signal = this.firstSignal(name);
+      return signal !== undefined && signal.sentAtMs <= waiter.dueAtMs ? [{ waiter, signal }] : [];
+    });
+    return signalled.sort(({ signal: one }, { signal: other }) =>
+      one.sentAtMs - other.sentAtMs || one.id - other.id
+    )[0];
+  }
+
+  #resume(waiter: Waiter, signal: SignalRow | undefined): void {
+    waiter.isResumed = true;
+    this.#signalNames.delete(waiter);
+    while (this.#byTime.first?.isResumed) this.#byTime.removeFirst();
+    waiter.resume(signal);
   }
 }
