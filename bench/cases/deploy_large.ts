@@ -50,7 +50,7 @@ export const deployLarge: Case = {
         row(`agent's CPU time, ${node}`, "s", seconds[at]! - before.seconds[at]!, peer.cpuSeconds, AGENT_SECONDS_MAX),
       ]),
       row("command's memory", "MiB", command.peakMib, peer.peakMib, COMMAND_MIB_MAX),
-      row("command's CPU time", "s", command.cpuSeconds, peer.cpuSeconds),
+      { ...row("command's CPU time", "s", command.cpuSeconds, peer.cpuSeconds), target: { ratioMax: 0.5 } },
     ];
   },
 };

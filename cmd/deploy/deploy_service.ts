@@ -67,7 +67,7 @@ async function sayHowToVisit(
 ): Promise<void> {
   const { detach, variables } = options;
   if (programSettings(built.config).http !== undefined) {
-    await saySiteAddresses(context.agent, built.service, detach === true);
+    await saySiteAddresses(context.agent, [built.service], detach === true);
   }
   if (!detach) await sayPortAddresses(built.service, publicPortsOf(built.config));
   if (typeof source !== "string" && variables?.["GATEWAY_PUBLIC"] === "true" && !detach) {

@@ -79,7 +79,7 @@ export function command({ roles }: Program): AnyCommand {
       if (up === undefined) return;
       const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
       say(`${service}: release ${answer.release} ${what}, ${up}`);
-      if (begun.changesHosts) await saySiteAddresses(agent, service, false);
+      if (begun.changesHosts) await saySiteAddresses(agent, [service], false);
     });
 }
 

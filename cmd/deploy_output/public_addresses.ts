@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { isLocalName, SECOND } from "../../lib/base/mod.ts";
-import type { Domain, HttpSite, PublicGateway } from "../../lib/service/agent_api/mod.ts";
+import type { Domain, HttpSite } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
+import { dayText, GO_PUBLIC, type PublicNode, type PublicNodes } from "../domains/public_nodes.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { type Address, sayAddressStatus } from "./address_status.ts";
+import type { Address } from "./address_status.ts";
 import { sayPrivateNames } from "./private_names.ts";
 
 /**
@@ -19,43 +19,51 @@ const ORDER_MS_MAX = 45 * SECOND;
 const PROXY_OR_PUBLIC = "Behind a proxy such as nginx, you need none. " +
   "Otherwise run on the node that the internet reaches: cell deploy gateway --public";
 
-/**
- * Waits for a service's first certificates, and prints its public URLs. Returns false if the cluster has no public
- * node.
- */
-export async function sayPublicAddresses(
-  agent: AgentClient,
-  service: string,
-  sites: readonly HttpSite[],
-  isDetached: boolean,
-): Promise<boolean> {
-  const hosts = [...new Set(sites.flatMap((site) => site.hosts))];
-  await using nodes = await PublicNodes.connect();
-  warn(nodes.silent);
-  if (nodes.nodes.length === 0) {
+/** Says that no public node serves the hosts of these sites. Says nothing if a public node did not answer. */
+export function sayNoPublicNode(nodes: PublicNodes, sites: readonly HttpSite[]): void {
+  for (const own of nodes.silent.length === 0 ? Map.groupBy(sites, ({ service }) => service).values() : []) {
+    const hosts = hostsOf(own);
     const forPublicName = nodes.hasGateway ? PROXY_OR_PUBLIC : GO_PUBLIC;
     const advice = hosts.every(isLocalName)
       ? "To serve it at port 80, run: cell deploy gateway --public"
       : forPublicName;
-    if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${nodes.offNote}${advice}`);
-    return false;
+    say(`No public gateway serves ${hosts.join(", ")}. ${nodes.offNote}${advice}`);
   }
-  const isKnown = (domains: readonly Domain[]): boolean =>
-    hosts.every((host) => domains.some((one) => one.host === host && one.services.includes(service)));
-  await nodes.until(({ domains }) => isKnown(domains), CLAIM_MS_MAX);
-  if (!isDetached) await awaitCertificates(nodes, hosts);
+}
+
+/** Waits for the first certificates of sites, and prints their public URLs. Returns those that a gateway can serve. */
+export async function sayPublicAddresses(
+  nodes: PublicNodes,
+  sites: readonly HttpSite[],
+  isDetached: boolean,
+): Promise<Address[]> {
+  const unknownIn = (domains: readonly Domain[]): Set<string> => {
+    const known = new Set(domains.flatMap(({ host, services }) => services.map((service) => `${service} ${host}`)));
+    const unknown = sites.filter(({ service, hosts }) => hosts.some((host) => !known.has(`${service} ${host}`)));
+    return new Set(unknown.map(({ service }) => service));
+  };
+  await nodes.until(({ domains }) => unknownIn(domains).size === 0, CLAIM_MS_MAX);
+  if (!isDetached) await awaitCertificates(nodes, hostsOf(sites));
   for (const { status: { node, domains } } of nodes.nodes) {
-    if (!isKnown(domains)) warn([`the public node ${node} has not heard of the hosts of ${service} yet`]);
+    warn(
+      [...unknownIn(domains)].map((service) => `the public node ${node} has not heard of the hosts of ${service} yet`),
+    );
   }
+  const { domains, first } = nodes;
   const addresses: Address[] = [];
-  for (const domain of nodes.domains) {
-    const site = sites.find((one) => one.hosts.includes(domain.host));
-    const address = site && sayAddress(service, domain, site.path, nodes.first.status.gateway);
-    if (address !== undefined) addresses.push(address);
+  for (const own of Map.groupBy(sites, ({ service }) => service).values()) {
+    for (const domain of domains) {
+      const site = own.find((one) => one.hosts.includes(domain.host));
+      const address = site && sayAddress(site, domain, first);
+      if (address !== undefined) addresses.push(address);
+    }
   }
   sayPrivateNames(sites);
-  if (!isDetached) await sayAddressStatus(agent, nodes.first.agent, sites[0]!, addresses);
-  return true;
+  return addresses;
+}
+
+function hostsOf(sites: readonly HttpSite[]): string[] {
+  return [...new Set(sites.flatMap(({ hosts }) => hosts))];
 }
 
 /** Prints the ports of a gateway that was deployed with `--public`. `isHere` is whether it runs on this machine. */
@@ -93,12 +101,9 @@ async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): 
 }
 
 /** Prints an address, and returns it if the gateway can serve it. */
-function sayAddress(
-  service: string,
-  domain: Domain,
-  path: string,
-  { httpPort, httpsPort }: PublicGateway,
-): Address | undefined {
+function sayAddress(site: HttpSite, domain: Domain, { agent: gateway, status }: PublicNode): Address | undefined {
+  const { service, path } = site;
+  const { httpPort, httpsPort } = status.gateway;
   const { host, certificate, expiresAt, error } = domain;
   const [scheme, port, usualPort] = certificate === "plain" ? ["http", httpPort, 80] : ["https", httpsPort, 443];
   const url = `${scheme}://${host}${port === null || port === usualPort ? "" : `:${port}`}${path === "/" ? "" : path}`;
@@ -108,7 +113,7 @@ function sayAddress(
   }
   if (certificate === "plain") {
     say(`${service} is deployed: ${url} (plain HTTP: no authority certifies this name)`);
-    return { url, host, path, listener: "http" };
+    return { url, host, path, listener: "http", site, gateway };
   }
   if (expiresAt === null) {
     warn([`${url} has no certificate yet: ${error ?? "the order is under way"}. See cell domains`]);
@@ -116,5 +121,5 @@ function sayAddress(
   }
   say(`${service} is deployed: ${url} (certificate until ${dayText(expiresAt)})`);
   if (error !== null) warn([`${host}: ${error}`]);
-  return { url, host, path, listener: "https" };
+  return { url, host, path, listener: "https", site, gateway };
 }

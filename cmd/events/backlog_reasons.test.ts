@@ -33,3 +33,19 @@ test("a kept service that waits for its lease is not called stopped", () => {
   );
   expect(reasons).toEqual([null, "stopped"]);
 });
+
+test("a service's declarations are read once for all of its handlers", () => {
+  let reads = 0;
+  const parties = [{
+    service: "w",
+    node: "n",
+    get events() {
+      reads++;
+      return events;
+    },
+  }];
+  waitReason(ROW, parties, new Map());
+  const readsForOne = reads;
+  for (const handler of ["w.second", "w.third"]) waitReason({ ...ROW, handler }, parties, new Map());
+  expect(reads).toBe(readsForOne);
+});

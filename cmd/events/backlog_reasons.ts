@@ -19,6 +19,9 @@ export interface ExplainedStatus extends HandlerStatus {
  */
 export type ServicesByNode = ReadonlyMap<string, readonly Pick<ServiceStatus, "name" | "state">[] | "away">;
 
+/** The parsed declarations of each party. Parsing them for each of its handlers would take quadratic time. */
+const declarations = new WeakMap<EventParty, ReturnType<typeof readParties>>();
+
 /** Adds to each handler's status the reason why its events wait. Only the nodes of stalled handlers are queried. */
 export async function withReasons(
   agent: AgentClient,
@@ -73,6 +76,7 @@ function standsStill({ waiting, running }: HandlerStatus): boolean {
 function partiesOf({ event, handler }: HandlerStatus, parties: readonly EventParty[]): EventParty[] {
   return parties.filter((party) =>
     handler.startsWith(`${party.service}.`) &&
-    readParties([party]).some(({ handles }) => handles[handler.slice(party.service.length + 1)]?.on === event)
+    declarations.getOrInsertComputed(party, () => readParties([party]))
+      .some(({ handles }) => handles[handler.slice(party.service.length + 1)]?.on === event)
   );
 }

@@ -94,7 +94,7 @@ export function installCommand(): AnyCommand {
         if (!given.host) return;
         const { saySiteAddresses } = await import("../deploy_output/site_addresses.ts");
         await using agent = await connectToAgent({ node: on });
-        return await saySiteAddresses(agent, root.name, false);
+        return await saySiteAddresses(agent, [root.name], false);
       }
       await printJson(dryRun ? dryRunJson() : installed.map((one) => ({ ...one, changes: changesOf(one.name) })));
     });

@@ -5,7 +5,7 @@ import { type AppOverview, execute, type Plan, plan, releasesIn, UndoneDeploy } 
 import { publicPortsOf } from "../../../lib/package/mod.ts";
 import type { DeployContext, DeployOptions } from "../../../lib/deploy/model/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import type { KnownFinding } from "../../../lib/service/findings/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { EXIT } from "../../command/exit_code.ts";
@@ -62,19 +62,8 @@ export async function deployApp(program: Program, path: string, flags: DeployFla
   for (const { built } of releases) sayNextRuns(built.service, built.events);
   for (const { built } of planned.services) await sayPortAddresses(built.service, publicPortsOf(built.config));
   // A change of any service can break a site that itself is unchanged.
-  if (releases.length > 0 || flags.dataFrom) await saySitesOfApp(agent, planned);
-}
-
-/** Prints the addresses of all sites, also after one has failed. Throws OutcomeError for those that have. */
-async function saySitesOfApp(agent: AgentClient, { services }: Plan): Promise<void> {
-  const failures: string[] = [];
-  for (const { built } of services) {
-    await saySiteAddresses(agent, built.service, false).catch((error: unknown) => {
-      if (!(error instanceof OutcomeError)) throw error;
-      failures.push(error.message);
-    });
-  }
-  if (failures.length > 0) throw new OutcomeError(failures.join("\n"), EXIT.failed);
+  if (releases.length === 0 && !flags.dataFrom) return;
+  await saySiteAddresses(agent, planned.services.map(({ built }) => built.service), false);
 }
 
 /**

@@ -1,7 +1,7 @@
-import { CellError, nameList } from "../../base/mod.ts";
+import { CellError, mapConcurrent, nameList } from "../../base/mod.ts";
 import type { AppMember, DeployPreview } from "../../service/agent_api/mod.ts";
 import { acceptUnfitRuns, brokenCallers, lossWarnings } from "../consequences/mod.ts";
-import { type Context, report } from "../model/mod.ts";
+import { type Context, report, SERVICES_AT_ONCE } from "../model/mod.ts";
 import { confirmIfHarmful, type ConfirmRollback, rollbackHarms, runConsequences } from "../rollout/mod.ts";
 import { type AppLock, lockApp } from "./app_lock.ts";
 import { membersOf } from "./app_scope.ts";
@@ -48,10 +48,14 @@ export async function planRollback(
   const isFirst = members.every((one) => !one.isKept || (changed.includes(one) && one.releaseBefore === null));
   if (isFirst || changed.length === 0) throw refusal(app, "there is no earlier deploy to go back to");
   const withUnfitRuns: DeployPreview[] = [];
-  for (const { service, releaseBefore } of changed) {
-    if (releaseBefore === null) continue;
-    // This throws for a release that the cluster no longer has, before any service is rolled back.
-    const preview = await agent.previewRollback(service, releaseBefore);
+  // This throws for a release that the cluster no longer has, before any service is rolled back.
+  const previews = await mapConcurrent(
+    changed.filter(({ releaseBefore }) => releaseBefore !== null),
+    SERVICES_AT_ONCE,
+    ({ service, releaseBefore }) => agent.previewRollback(service, releaseBefore!),
+  );
+  for (const preview of previews) {
+    const { service } = preview;
     const ofRuns = await runConsequences(context, preview);
     if (ofRuns.length > 0) withUnfitRuns.push(preview);
     const broken = [...await brokenCallers(context, preview, members.map((one) => one.service)), ...ofRuns];

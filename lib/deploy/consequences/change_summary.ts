@@ -13,17 +13,30 @@ export const VARIABLE_PREFIX = "env.";
 /** The key prefixes of the changes that are listed without their values. An option's key is its flag. */
 export const NAMED_PREFIXES = { options: "--", variables: VARIABLE_PREFIX } as const;
 
+/** A package that is about to be deployed. */
+interface PreviewedPackage {
+  readonly preview: DeployPreview;
+  readonly schema: Schema;
+  readonly role?: RoleEntry | undefined;
+}
+
 /**
- * Emits what the deploy of a package changes, and warns of changes that remove a protection or a variable. Only a dry
+ * Emits what the deploy of each package changes, and warns of changes that remove a protection or a variable. Only a dry
  * run lists a first release's settings and a change of code.
  */
 export async function reportChanges(
   context: Context,
-  preview: DeployPreview,
-  schema: Schema,
+  packages: readonly PreviewedPackage[],
   isDryRun: boolean,
-  role?: RoleEntry,
 ): Promise<void> {
+  const schemas = packages.map(({ preview: { service }, schema }) => ({ service, schema }));
+  for (const [index, changes] of (await validationChanges(context.agent, schemas)).entries()) {
+    reportSettings(context, packages[index]!, isDryRun);
+    if (changes.length > 0) context.emit({ kind: "validation-changes", changes });
+  }
+}
+
+function reportSettings(context: Context, { preview, role }: PreviewedPackage, isDryRun: boolean): void {
   const { service, isNew, turnsOff = [], warnings = [], sandboxWarnings = [] } = preview;
   const named = withOptionNames(isDryRun || !isNew ? preview.changes : [], role, turnsOff);
   const changes = named.filter(({ key }) => isDryRun || key !== "package");
@@ -45,8 +58,6 @@ export async function reportChanges(
   report(context, "preview-warning", service, new Set(warnings));
   // Only a dry run reports the sandbox warnings here. A real deploy reports them after the node has accepted the release.
   if (isDryRun) report(context, "sandbox-weak", service, sandboxWarnings.map((line) => `${service}: ${line}`));
-  const validation = await validationChanges(context.agent, { service, schema });
-  if (validation.length > 0) context.emit({ kind: "validation-changes", changes: validation });
 }
 
 /**

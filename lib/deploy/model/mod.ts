@@ -6,3 +6,4 @@ export { type AbsentNode, type Outcome, RolloutError } from "./outcomes.ts";
 export type * from "./release.ts";
 export { queryAdvice, report, TaskProgress } from "./reporting.ts";
 export type { Step } from "./step.ts";
+export { SERVICES_AT_ONCE } from "./services_at_once.ts";

@@ -26,3 +26,22 @@ test("after a failed first deploy, only the changed files are sent", async () =>
   expect(sent).toContain("the second page");
   expect(sent).not.toContain("an unchanged photo");
 });
+
+test("many packages are sent to one agent three at a time", async () => {
+  await using place = new TestHome();
+  place.write("site/index.html", "a page");
+  const { folder: _, ...built } = await buildPackage(`${place.folder}/site`);
+  const receiving: number[] = [];
+  let count = 0;
+  const agent: Partial<AgentClient> = {
+    async storePackage() {
+      receiving.push(++count);
+      await new Promise(setImmediate);
+      count--;
+    },
+  };
+  const send = () => sendPackage(agent as AgentClient, built);
+  await Promise.all(Array.from({ length: 10 }, send));
+  expect(receiving).toHaveLength(10);
+  expect(Math.max(...receiving)).toBe(3);
+});

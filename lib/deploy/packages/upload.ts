@@ -1,9 +1,15 @@
+import { KeyedMutex } from "../../base/mod.ts";
 import { type BuiltPackage, packageManifest, readArchive } from "../../package/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { deployedPackage } from "./deployed_package.ts";
 
 /** A bundle without assets has only its code and its schema, so there is nothing to leave out. */
 const PLAIN_BUNDLE_FILES = 2;
+/** An agent refuses a ninth concurrent upload, and other commands may be uploading too. */
+const UPLOADS_AT_ONCE = 3;
+
+/** The uploads to each agent. They are dealt out in turn to `UPLOADS_AT_ONCE` queues. */
+const uploads = new WeakMap<AgentClient, { readonly queues: KeyedMutex; count: number }>();
 
 /** Sends the package to another node's agent. */
 export async function sendPackage(agent: AgentClient, built: BuiltPackage): Promise<void> {
@@ -12,7 +18,13 @@ export async function sendPackage(agent: AgentClient, built: BuiltPackage): Prom
   // If the changes alone are refused, the whole package is sent.
   const isSent = (tree !== undefined || Object.keys(files).length > PLAIN_BUNDLE_FILES) && built.folder !== undefined &&
     await sendChanges(agent, built).catch(() => false);
-  if (!isSent) await agent.storePackage(sha256, readArchive(sha256));
+  if (!isSent) await inTurn(agent, () => agent.storePackage(sha256, readArchive(sha256)));
+}
+
+function inTurn(agent: AgentClient, upload: () => Promise<unknown>): Promise<unknown> {
+  const own = uploads.getOrInsertComputed(agent, () => ({ queues: new KeyedMutex(), count: 0 }));
+  own.count++;
+  return own.queues.run(String(own.count % UPLOADS_AT_ONCE), upload);
 }
 
 /**
@@ -30,7 +42,7 @@ async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage
   const [best] = answers.flatMap((answer) => answer.status === "fulfilled" ? [answer.value] : [])
     .sort((a, b) => b.sameCount - a.sameCount);
   if (best === undefined) return false;
-  await agent.storePackageChanges(sha256, best.base, readArchive(sha256, best.stored));
+  await inTurn(agent, () => agent.storePackageChanges(sha256, best.base, readArchive(sha256, best.stored)));
   return true;
 }
 

@@ -1,9 +1,9 @@
-import { CellError, nameList } from "../../base/mod.ts";
+import { CellError, mapConcurrent, nameList } from "../../base/mod.ts";
 import { buildVariables } from "../../project/build/mod.ts";
 import type { DeployPreview } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { VARIABLE_PREFIX } from "../consequences/mod.ts";
-import type { Context } from "../model/mod.ts";
+import { type Context, SERVICES_AT_ONCE } from "../model/mod.ts";
 import { askOfDeployed } from "../packages/mod.ts";
 import type { Draft } from "./draft.ts";
 
@@ -12,13 +12,16 @@ import type { Draft } from "./draft.ts";
  * `undefined` in its place. No agent hands out the value of a variable, so the user has to give it again.
  */
 export async function checkBuildVariables({ agent }: Context, { services, options }: Draft): Promise<void> {
-  for (const { built: { service, config }, preview } of services) {
-    if (config.build === undefined) continue;
+  const withBuild = services.filter(({ built }) => built.config.build !== undefined);
+  const deployed = await mapConcurrent(
+    withBuild,
+    SERVICES_AT_ONCE,
+    ({ built }) => deployedVariables(agent, built.service),
+  );
+  for (const [index, { built: { service, config }, preview }] of withBuild.entries()) {
     const given = { ...process.env, ...config.env, ...options.variables };
     const removed = removedVariables(preview);
-    const others = (await deployedVariables(agent, service)).filter((name) =>
-      !(name in given) && !removed.includes(name)
-    );
+    const others = deployed[index]!.filter((name) => !(name in given) && !removed.includes(name));
     const lacking = Object.keys(buildVariables(Object.fromEntries(others.map((name) => [name, ""]))));
     if (lacking.length === 0) continue;
     throw new CellError(

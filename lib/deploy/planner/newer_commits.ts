@@ -1,7 +1,7 @@
-import { CellError, hasReason, SECOND, shortened } from "../../base/mod.ts";
+import { CellError, hasReason, mapConcurrent, SECOND, shortened } from "../../base/mod.ts";
 import type { HistoryEntry } from "../../service/agent_api/mod.ts";
 import { type AgentClient, answeringMembers, askNodes } from "../../service/agent_client/mod.ts";
-import type { Context } from "../model/mod.ts";
+import { type Context, SERVICES_AT_ONCE } from "../model/mod.ts";
 import { checkoutOf, gitOutput } from "../rollout/mod.ts";
 import type { Draft } from "./draft.ts";
 
@@ -11,12 +11,20 @@ const SUBJECT_LENGTH_MAX = 80;
 
 /** Refuses to replace a release by one from an ancestor of its commit, as `git push` does, unless with `force`. */
 export async function checkNewerCommits({ agent }: Context, { services, options }: Draft): Promise<void> {
-  for (const { action, source, built: { service } } of options.force ? [] : services) {
+  const updates = (options.force ? [] : services).flatMap(({ action, source, built: { service } }) => {
     const checkout = action === "update" && typeof source === "string" ? checkoutOf(source) : undefined;
-    const { commit, user = "somebody" } = (checkout && await runningCommit(agent, service)) || {};
+    return checkout === undefined ? [] : [{ service, checkout }];
+  });
+  const entries = await mapConcurrent(updates, SERVICES_AT_ONCE, ({ service }) => runningCommit(agent, service));
+  const compared = new Set<string>();
+  for (const [index, { service, checkout }] of updates.entries()) {
+    const { commit, user = "somebody" } = entries[index] ?? {};
     // The hash is another person's text, and must not become an option of git.
     if (commit === undefined || !/^[0-9a-f]{40,64}$/.test(commit.hash)) continue;
-    const counts = await gitOutput(checkout!, ["rev-list", "--left-right", "--count", `HEAD...${commit.hash}`]);
+    // The services of an application mostly run the same commit.
+    if (compared.has(commit.hash + checkout)) continue;
+    compared.add(commit.hash + checkout);
+    const counts = await gitOutput(checkout, ["rev-list", "--left-right", "--count", `HEAD...${commit.hash}`]);
     if (!/^0\s+[1-9]/.test(counts ?? "")) continue;
     throw new CellError(
       "FAILED_PRECONDITION",

@@ -150,8 +150,9 @@ async function preview(context: DeployContext, draft: Draft, releases: readonly 
 /** Emits the order of an application's services, and what each release changes. */
 async function summarize(context: Context, { app, services, options }: Draft, steps: readonly Step[]): Promise<void> {
   if (app !== undefined) reportOrder(context, app, services, options);
-  for (const { source, built, preview } of releasesIn(steps)) {
+  const packages = releasesIn(steps).map(({ source, built: { schema }, preview }) => {
     const role = typeof source === "string" ? undefined : withGivenFlags(source, options.variables ?? {});
-    await reportChanges(context, preview, built.schema, options.dryRun === true, role);
-  }
+    return { preview, schema, role };
+  });
+  await reportChanges(context, packages, options.dryRun === true);
 }

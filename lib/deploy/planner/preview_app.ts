@@ -19,14 +19,12 @@ import {
   type PreviewedRelease,
   report,
   type Reporter,
+  SERVICES_AT_ONCE,
 } from "../model/mod.ts";
 import { breakingError, refusalOf } from "../packages/mod.ts";
 import { previewRelease } from "../targets/mod.ts";
 import { type FindingCode, keptFindings, lineOf } from "../../service/findings/mod.ts";
 import type { AppOverview, PlannedService } from "./draft.ts";
-
-/** The number of concurrent previews. An agent accepts only a few package uploads at a time. */
-const PREVIEWS_AT_ONCE = 3;
 
 /** Previews an application's services, and orders those that change. Throws if the cluster would refuse one. */
 export async function previewApp(
@@ -48,7 +46,7 @@ export async function previewApp(
   const foundsStore = releases.some(({ built }) =>
     dataSettings(built.config) && !fleet.some(({ name, copies }) => name === built.service && copies !== undefined)
   );
-  const services = await mapConcurrent(releases, PREVIEWS_AT_ONCE, async (prepared): Promise<PlannedService> => {
+  const services = await mapConcurrent(releases, SERVICES_AT_ONCE, async (prepared): Promise<PlannedService> => {
     const { service, sha256 } = prepared.built;
     const kept = fleet.find(({ name, release }) => name === service && release !== null);
     const request = { ...prepared.request, takesHostsFrom };

@@ -1,8 +1,9 @@
-import { expect, test } from "bun:test";
-import { rmSync } from "node:fs";
+import { expect, spyOn, test } from "bun:test";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
 import { CellError } from "../../base/mod.ts";
+import * as git from "./git_output.ts";
 import { attribute, authorOf } from "./release_author.ts";
 
 test("the types that a deploy writes are no uncommitted changes, but a new source file is", async () => {
@@ -16,6 +17,16 @@ test("the types that a deploy writes are no uncommitted changes, but a new sourc
   expect((await authorOf(join(cwd, "web"))).commit).toMatchObject({ subject: "Open", isDirty: false });
   await Bun.write(join(cwd, "web/index.ts"), "");
   expect((await authorOf(join(cwd, "web"))).commit?.isDirty).toBe(true);
+});
+
+test("the services of one wave share the questions to git", async () => {
+  const cwd = makeTemporaryFolder("cell-author-");
+  using _folder = { [Symbol.dispose]: () => rmSync(cwd, { recursive: true }) };
+  mkdirSync(join(cwd, ".git"));
+  using gitOutput = spyOn(git, "gitOutput").mockResolvedValue("abc\nOpen");
+  const authors = await Promise.all(["web", "api", "db"].map((name) => authorOf(join(cwd, name))));
+  expect(authors.map(({ commit }) => commit?.subject)).toEqual(["Open", "Open", "Open"]);
+  expect(gitOutput.mock.calls.map(([, [command]]) => command)).toEqual(["log", "status"]);
 });
 
 test("a change without a release has a user too", async () => {

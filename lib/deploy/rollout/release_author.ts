@@ -14,9 +14,14 @@ import {
 import { type DeploySource, report, type Reporter } from "../model/mod.ts";
 import { gitOutput } from "./git_output.ts";
 
+/** The queries of git that are under way, by checkout. The services of a wave share one, which reads all files. */
+const askedCommits = new Map<string, Promise<SourceCommit | undefined>>();
+
 /** This process's user, and the commit of `source` if git can name one. */
 export async function authorOf(source?: DeploySource): Promise<ReleaseAuthor> {
-  const commit = typeof source === "string" ? await commitOf(source) : undefined;
+  const checkout = typeof source === "string" ? checkoutOf(source) : undefined;
+  const ask = (cwd: string) => commitOf(cwd).finally(() => askedCommits.delete(cwd));
+  const commit = checkout === undefined ? undefined : await askedCommits.getOrInsertComputed(checkout, ask);
   return { user: userName(), ...commit && { commit } };
 }
 
@@ -43,9 +48,7 @@ export function checkoutOf(source: string): string | undefined {
   return foldersAbove(source).find((folder) => existsSync(join(folder, ".git")));
 }
 
-async function commitOf(source: string): Promise<SourceCommit | undefined> {
-  const cwd = checkoutOf(source);
-  if (cwd === undefined) return undefined;
+async function commitOf(cwd: string): Promise<SourceCommit | undefined> {
   const git = (...args: string[]): Promise<string | undefined> => gitOutput(cwd, args);
   const [head, changes] = await Promise.all([
     git("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%H%n%s"),

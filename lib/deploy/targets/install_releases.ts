@@ -20,9 +20,11 @@ export async function installReleases(
     await agent.storePackage(sha256, readArchive(sha256));
   }
   const previews = await agent.previewInstall(requests);
-  for (const [index, preview] of previews.entries()) {
-    await reportChanges(context, preview, await packageSchema(requests[index]!.package), options.dryRun === true);
-  }
+  const packages = previews.map(async (preview, index) => ({
+    preview,
+    schema: await packageSchema(requests[index]!.package),
+  }));
+  await reportChanges(context, await Promise.all(packages), options.dryRun === true);
   if (options.dryRun) return { previews };
   await confirm();
   const answers = await agent.install(requests);

@@ -13,8 +13,10 @@ export async function checkOwnDeployments(
 ): Promise<void> {
   const { agent } = context;
   const isHere = (await agent.releases(service)).length > 0;
+  const deployedOn = kept?.byHand ?? (await agent.whereabouts(service)).deployedOn;
+  if (!isHere && deployedOn.length === 0) return;
   const { node } = await agent.status();
-  const others = (kept?.byHand ?? (await agent.whereabouts(service)).deployedOn).filter((name) => name !== node);
+  const others = deployedOn.filter((name) => name !== node);
   if (typeof source !== "string") {
     // The agent refuses a role that only other nodes have.
     if (!isHere || others.length === 0) return;

@@ -1,7 +1,9 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import { inLongRun } from "../../base/testing/mod.ts";
 import { seededRandom } from "../../base/mod.ts";
+import { CanonicalWriter } from "./canonical_form.ts";
 import { canonicalMethod, finishSchema } from "./fingerprint.ts";
+import { parseSchema } from "./parse_schema.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
 import type { Definitions, Method, Schema, Type } from "../types/schema.ts";
 import {
@@ -216,4 +218,14 @@ test("a service's fingerprint is the hash of its methods' canonical forms", () =
   const text = `{"format":1,"methods":{"a":${canonicalMethod(a, {})},"b":${canonicalMethod(b, {})}}}`;
   expect(service.species).toBe(new Bun.CryptoHasher("sha256").update(text).digest("hex").slice(0, 16));
   expect(a.gene).toBe(new Bun.CryptoHasher("sha256").update(canonicalMethod(a, {})).digest("hex").slice(0, 16));
+});
+
+test("a document that is read again is not fingerprinted again, and one with other types is", () => {
+  const text = JSON.stringify(schema({ reread: method([ref("Row")]) }, { Row: object({ id: string }) }));
+  const first = parseSchema(JSON.parse(text));
+  using written = spyOn(CanonicalWriter.prototype, "method");
+  expect(parseSchema(JSON.parse(text))).toEqual(first);
+  expect(written).not.toHaveBeenCalled();
+  expect(() => parseSchema(JSON.parse(text.replace('"id"', '"key"')))).toThrow("the fingerprint of its types");
+  expect(() => parseSchema(JSON.parse(text.replace(first.species, "0".repeat(16))))).toThrow("species: expected");
 });

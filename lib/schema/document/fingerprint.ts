@@ -1,3 +1,4 @@
+import { setBounded } from "../../base/mod.ts";
 import { CanonicalWriter, type MethodShape } from "./canonical_form.ts";
 import { type Definitions, type Method, type Schema, SCHEMA_FORMAT } from "../types/mod.ts";
 import { checkSchema } from "./check_schema.ts";
@@ -10,6 +11,21 @@ export interface SchemaDraft {
   methods: { [name: string]: Omit<Method, "gene"> };
   types: Definitions;
 }
+
+/** The fingerprint of a service and those of its methods. */
+interface Fingerprints {
+  readonly species: string;
+  readonly genes: ReadonlyMap<string, string>;
+}
+
+/**
+ * The latest results of `fingerprints`, by the hash of their input. An agent reads a schema a dozen times in one deploy,
+ * and the canonical forms of 300 methods that share 100 types take a second.
+ */
+const remembered = new Map<string, Fingerprints>();
+const REMEMBERED_MAX = 16;
+/** With `REMEMBERED_MAX`, this keeps the documents of strangers from holding more than about 10 MiB. */
+const REMEMBERED_METHODS_MAX = 2048;
 
 /** Returns a method's canonical JSON, whose hash is the method's fingerprint (its `gene`). */
 export function canonicalMethod(method: MethodShape, definitions: Definitions): string {
@@ -44,11 +60,19 @@ export function finishSchema(draft: SchemaDraft): Schema {
   };
 }
 
-/** The fingerprint of a service and those of its methods. */
-export function fingerprints(
-  methods: { [name: string]: MethodShape },
-  definitions: Definitions,
-): { species: string; genes: Map<string, string> } {
+/** Returns the fingerprints of a service. Throws RESOURCE_EXHAUSTED if its types are too complex. */
+export function fingerprints(methods: { [name: string]: MethodShape }, definitions: Definitions): Fingerprints {
+  const shapes = Object.keys(methods).sort().map((name) => {
+    const { params, result, resultStream } = methods[name]!;
+    return [name, params, result, resultStream];
+  });
+  const key = sha256(new TextEncoder().encode(JSON.stringify([shapes, definitions])));
+  const found = remembered.get(key) ?? computeFingerprints(methods, definitions);
+  if (found.genes.size <= REMEMBERED_METHODS_MAX) setBounded(remembered, key, found, REMEMBERED_MAX);
+  return found;
+}
+
+function computeFingerprints(methods: { [name: string]: MethodShape }, definitions: Definitions): Fingerprints {
   const writer = new CanonicalWriter(definitions);
   const genes = new Map<string, string>();
   const texts: string[] = [];
