@@ -100,5 +100,7 @@ export const SESSION_SCHEMA: Schema = finishSchema({
  */
 export function clientLink(host: string, service: string, open: Parameters<typeof tunnelLink>[0]): Link {
   const names = { cluster: host, node: host, nodeName: host, address: host, service, instance: service };
-  return tunnelLink(open, { kind: "instance", ...names }).link;
+  const { link } = tunnelLink(open, { kind: "instance", ...names });
+  link.hasGrowingWindows = true;
+  return link;
 }

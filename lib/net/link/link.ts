@@ -103,6 +103,11 @@ export interface Link {
    */
   pathRttMs?: number | undefined;
   /**
+   * Whether the windows of incoming streams grow while the path is fast. Set it on a link with a long round trip, and
+   * only for a trusted peer: each stream may buffer 2 MiB.
+   */
+  hasGrowingWindows?: true;
+  /**
    * Reads the TCP state; undefined if the kernel does not report it. Present only if the transport does not detect a
    * dead peer itself.
    */

@@ -309,7 +309,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   stream(name: string, args: readonly unknown[], options?: CallOptions): AsyncGenerator<unknown, void, void> {
     return new RemoteStream(() => {
       const call = new PendingCall(this, name, args, options, currentActiveCall(), ignore, ignore, undefined);
-      call.incoming = new IncomingStream(call);
+      call.incoming = new IncomingStream(call, this.connection.link);
       if (options?.windowBytes !== undefined) call.incoming.widen(options.windowBytes);
       this.submit(call, Infinity);
       return call.incoming;

@@ -1,6 +1,8 @@
 import { CellError } from "../../base/mod.ts";
+import type { Link } from "../../net/mod.ts";
 import { HEADER_BYTES } from "../../net/wire/mod.ts";
 import { STREAM_WINDOW_BYTES } from "../call_conventions/mod.ts";
+import { GrowingWindow } from "./growing_window.ts";
 
 /**
  * A stream's receiver returns flow control credit in portions of this size, so that small items do not each cost a
@@ -47,8 +49,11 @@ export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   private consumers: Consumer[] = [];
   private over = false;
   private error: CellError | undefined;
+  private readonly growing: GrowingWindow | undefined;
 
-  constructor(private readonly owner: IncomingStreamOwner) {}
+  constructor(private readonly owner: IncomingStreamOwner, link?: Pick<Link, "hasGrowingWindows">) {
+    this.growing = link?.hasGrowingWindows ? new GrowingWindow() : undefined;
+  }
 
   /** Whether no item can come any more. */
   get isOver(): boolean {
@@ -138,7 +143,7 @@ export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   private consumed(cost: number): void {
     this.consumedBytes += cost;
     if (this.over || this.consumedBytes < CREDIT_PORTION_BYTES) return;
-    const granted = this.consumedBytes + this.extraBytes;
+    const granted = this.consumedBytes + this.extraBytes + (this.growing?.onConsumed(this.consumedBytes) ?? 0);
     this.consumedBytes = this.extraBytes = 0;
     this.creditBytes += granted;
     this.owner.grantCredit(granted);

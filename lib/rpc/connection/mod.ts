@@ -1,6 +1,7 @@
 /**
  * The mechanisms that both ends of a connection use. `CallTable` finds the calls in flight, and `DeadlineQueue` and
  * `DeadlineSweep` end them at their deadlines. `IncomingStream` and `OutgoingStream` are streams with flow control.
+ * `GrowingWindow` enlarges the window of a stream over ssh.
  * `SendWindow` keeps the long streams of proxy methods from filling the queue of a slow path.
  * `KeepAlive` and `DeadPeerDetector` close a connection whose peer is silent.
  */

@@ -282,7 +282,7 @@ export class ActiveCall
   begin(args: unknown[], bytes: number): void {
     const { streamParam, method, proxyKind } = this.served;
     if (method.resultStream === true) this.outgoing = new OutgoingStream(this, proxyKind && this.connection.sendWindow);
-    if (streamParam !== -1) args[streamParam] = this.incoming = new IncomingStream(this);
+    if (streamParam !== -1) args[streamParam] = this.incoming = new IncomingStream(this, this.connection.link);
     this.args = args;
     if (this.event === undefined) return this.onKeyFree(bytes);
     this.argumentBytes = bytes;
