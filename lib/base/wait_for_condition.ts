@@ -10,8 +10,8 @@ const INTERVAL_MS = 20 * MS;
 
 /** When a wait asks again, and what ends it early. */
 export interface WaitOptions {
-  /** The pause between two questions. @default 20 ms, or no limit with `changed` */
-  readonly intervalMs?: number;
+  /** The pause between two questions, or a function that gives each pause. @default 20 ms, or no limit with `changed` */
+  readonly intervalMs?: number | (() => number);
   /** Ends a pause. Pass it if the answer depends on state of this process. */
   readonly changed?: Notifier;
   /** Ends the wait as a timeout does, but without a further question. */
@@ -29,7 +29,8 @@ export async function pollWithin<T>(
     const seen = changed?.count ?? 0;
     const value = await read();
     if (await isFinal(value) || performance.now() >= endMs) return value;
-    const pauseMs = Math.max(1, Math.min(intervalMs, Math.ceil(endMs - performance.now())));
+    const wantedMs = typeof intervalMs === "number" ? intervalMs : intervalMs();
+    const pauseMs = Math.max(1, Math.min(wantedMs, Math.ceil(endMs - performance.now())));
     await pause(changed ?? new Notifier(), seen, pauseMs, signal);
     if (signal?.aborted) return value;
   }

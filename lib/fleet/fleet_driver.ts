@@ -86,6 +86,8 @@ export interface HeardNote {
 export class FleetDriver {
   /** Notified after each step of the core. */
   readonly stepped = new Notifier();
+  /** The number of calls of `requestReconcile`. Unlike `stepped`, it stays the same while the core only polls. */
+  localChanges = 0;
   readonly #subscribers: FleetSubscriber[] = [];
   readonly #ended = new AbortController();
   readonly #begun = Promise.withResolvers<void>();
@@ -218,6 +220,7 @@ export class FleetDriver {
 
   /** Schedules the reconciliation of a service, because something about it has changed on this node. */
   requestReconcile(service: string): void {
+    this.localChanges++;
     this.#session?.core.requestReconcile(service);
   }
 

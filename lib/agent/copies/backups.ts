@@ -21,7 +21,7 @@ import {
   type Secrets,
   type Variables,
 } from "../../data/backup/mod.ts";
-import { REST_MS_MAX } from "../../data/capture/mod.ts";
+import { REST_REVIEW_MS } from "../../data/capture/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
 import { BackupLagFile, storedLagSinceMs } from "./backup_lag_file.ts";
@@ -200,9 +200,9 @@ export class OwnedBackup {
       const { rest } = this.owned.capture;
       // The capture is woken when the place changes, or when there is a first one.
       const hasNoPlace = this.#opened === undefined && this.status === null;
-      const idleMs = hasNoPlace ? REST_MS_MAX : this.#backup?.idleMs ?? 0;
+      const idleMs = hasNoPlace ? REST_REVIEW_MS : this.#backup?.idleMs ?? 0;
       if (rest !== undefined && idleMs > SECOND) {
-        void rest.ended.then(() => woken.notify());
+        rest.notifyAtEnd(woken);
         await pause(idleMs);
       }
       if (signal.aborted) return;

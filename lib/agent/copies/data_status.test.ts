@@ -38,8 +38,11 @@ test("health warns only of files that may have acknowledged writes, and cell dat
   expect((await nodeDataStatus("ann", copy)).warnings).toEqual([diverged, tail]);
   mkdirSync(join(folder, "work/.cache"), { recursive: true });
   const onlyCopy = expect.stringContaining("may be the only copy");
+  const unanswered = expect.stringContaining(
+    "has all answered writes, unless a node was restored from a disk snapshot",
+  );
   expect((await nodeDataStatus("ann", copy)).warnings)
-    .toEqual([onlyCopy, onlyCopy, expect.stringContaining("neither copied nor backed up: work/.cache")]);
+    .toEqual([onlyCopy, unanswered, expect.stringContaining("neither copied nor backed up: work/.cache")]);
   mkdirSync(join(root, "diverged-3-fork"));
   expect(dataFindings(copy).map((one) => ruleOf(one).fails)).toEqual([undefined, "cluster"]);
   const [, ofFork, ofTail] = (await nodeDataStatus("ann", copy)).warnings;

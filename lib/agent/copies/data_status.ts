@@ -72,7 +72,8 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     warnings: [
       ...dataFindings(copy).map(({ text }) => text),
       ...disk.setAside.filter(isTail).map((folder) =>
-        `its files from before a failover are in ${folder}. ${ONLY_COPY}. ` +
+        `its files from before a failover are in ${folder}. The service has all answered writes, unless a node was ` +
+        "restored from a disk snapshot. In that case, compare these files with the service's. " +
         `Then move the folder out of ${folderOf(folder)} on ${node}, which clears this warning. ` +
         "Otherwise that node's next failover replaces the folder"
       ),

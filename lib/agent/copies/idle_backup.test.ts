@@ -1,13 +1,15 @@
 /** The clocks stand 5 ms before a full second, so that all aligned timers fire after that time, again and again. */
+import { Database } from "bun:sqlite";
 import { afterEach, expect, type Mock, spyOn, test as anyTest } from "bun:test";
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SECOND } from "../../base/mod.ts";
+import { Notifier, SECOND } from "../../base/mod.ts";
 import { eachAtTime, eachInHome, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { Backup, type BackupPlace, Repository } from "../../data/backup/mod.ts";
-import { type Capture, openCapture } from "../../data/capture/mod.ts";
+import { type Capture, openCapture, REST_REVIEW_MS } from "../../data/capture/mod.ts";
 import * as eventsModule from "../../events/mod.ts";
 import { eventsFolder } from "../../host/home/mod.ts";
+import { map } from "../../host/sys/memory/mmap.ts";
 import { BACKUP_KEY_SECRET, defaultDataSettings } from "../../package/mod.ts";
 import { NO_SECRETS, OwnedBackup } from "./backups.ts";
 import { EventsBackup } from "./events_backup.ts";
@@ -114,13 +116,34 @@ test("a folder does not rest while its program could map a file", async () => {
   writeFileSync(path, "1");
   const tracked = capture();
   await idleBackup(tracked);
-  const { ended } = tracked.rest!;
+  const ended = new Notifier();
+  tracked.rest!.notifyAtEnd(ended);
   const fd = openSync(path, "r+");
-  await ended;
+  await ended.after(0);
   for (let seconds = 0; seconds < 12; seconds++) await passSecond();
   expect(tracked.rest).toBeUndefined();
   closeSync(fd);
   await passUntil(() => tracked.rest);
+});
+
+test("a rest outlasts its reviews, until one finds that an open database has been mapped", async () => {
+  const path = join(folder, "notes.db");
+  using database = new Database(path);
+  database.run("CREATE TABLE notes (text)");
+  const file = opened.adopt(openSync(path, "r+"), closeSync);
+  const tracked = capture();
+  await idleBackup(tracked);
+  const { rest } = tracked;
+  async function passReview(): Promise<void> {
+    steady.nowMs += REST_REVIEW_MS;
+    for (let seconds = 0; seconds < 8; seconds++) await passSecond();
+  }
+  await passReview();
+  expect(tracked.rest).toBe(rest);
+
+  opened.defer(map(file, 4096).detach);
+  await passReview();
+  expect(tracked.rest).toBeUndefined();
 });
 
 test("a rest ends when its folder is replaced, and vouches for no later time", async () => {

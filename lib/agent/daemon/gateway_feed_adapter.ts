@@ -29,7 +29,7 @@ export class GatewayFeedAdapter implements GatewayFeedApi {
     const ended = AbortSignal.any([currentCall()!.signal, this.#streams.signal, ending.signal]);
     const { gatewayUpdates } = await import("../../gateway/feed/mod.ts");
     const source: FeedSource = {
-      members: () => overview.recentMembers(),
+      members: () => overview.members(),
       discover: () => overview.instances(undefined),
       watch: () => overview.watch(undefined, ended),
       services: async () => local.statuses(),

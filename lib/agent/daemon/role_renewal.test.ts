@@ -24,10 +24,10 @@ function startRenewal(gatewayPid: number, synced: Promise<void>, failedOver = Pr
     { name: "gateway", releases: [{ package: sha256, marks: {} }] },
     { name: "orders", releases: [{ package: "0".repeat(64), marks: { isLeased: true } }] },
   ];
-  const instances = [{ id: { service: "gateway" }, pid: gatewayPid, state: "up" }];
+  const instancesOf = (service: string) => service === "gateway" ? [{ pid: gatewayPid, state: "up" }] : [];
   const local = {
     store: { services: () => services },
-    supervisor: { deployed: new Map(), core: { instances: () => instances, isUp: () => true } },
+    supervisor: { deployed: new Map(), core: { instancesOf, isUp: () => true } },
     roles: { renew: () => actions.push("renew") },
   };
   const leases = {
@@ -85,10 +85,10 @@ interface Elsewhere {
 /** Begins the renewal on a node that has only a store member. Returns the list that collects its actions. */
 function startMemberRenewal(memberPid: number, orders: Elsewhere): string[] {
   const actions: string[] = [];
-  const instances = [{ id: { service: "consensus" }, pid: memberPid, state: "up" }];
+  const instancesOf = (service: string) => service === "consensus" ? [{ pid: memberPid, state: "up" }] : [];
   const local = {
     store: { services: () => [] },
-    supervisor: { deployed: new Map(), core: { instances: () => instances } },
+    supervisor: { deployed: new Map(), core: { instancesOf } },
     roles: { renew: () => actions.push("renew") },
   };
   const reports = new Map([["attic", { isFresh: true, status: orders }]]);

@@ -11,7 +11,7 @@ function linesFor(next: string, running?: string): string[] {
   return unsandboxedInstalls({
     deployed: { all: () => services },
     sandboxes: { choose: () => ({ level: next }) },
-    core: { instances: () => running === undefined ? [] : services.map(({ name }) => ({ id: { service: name } })) },
+    core: { instancesOf: (service: string) => running === undefined ? [] : [{ id: { service } }] },
     processes: { planOf: () => ({ level: running }) },
   } as unknown as Supervisor).map(({ text }) => text);
 }

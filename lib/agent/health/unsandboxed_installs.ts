@@ -24,5 +24,5 @@ export function unsandboxedInstalls(supervisor: Supervisor): KnownFinding[] {
 
 /** Whether an instance of a service was started without a sandbox. */
 export function runsBare({ core, processes }: Supervisor, service: string): boolean {
-  return core.instances().some(({ id }) => id.service === service && processes.planOf(id)?.level === "none");
+  return core.instancesOf(service).some(({ id }) => processes.planOf(id)?.level === "none");
 }

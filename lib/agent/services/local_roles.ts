@@ -111,8 +111,8 @@ export async function restartWhenUp(service: string, supervisor: Supervisor): Pr
 
 /** Whether an instance of a service runs another binary than the agent, and is not on its way out. */
 export function runsOtherProgram(service: string, { core }: Supervisor): boolean {
-  return core.instances().some(({ id, pid, state }) =>
-    id.service === service && state !== "draining" && pid !== undefined && !runsThisProgram(pid)
+  return core.instancesOf(service).some(({ pid, state }) =>
+    state !== "draining" && pid !== undefined && !runsThisProgram(pid)
   );
 }
 

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { basename } from "node:path";
 import { CellError, KIB, orElse } from "../../base/mod.ts";
-import { runsOf } from "../../data/changes/mod.ts";
+import { FolderWriter, runsOf } from "../../data/changes/mod.ts";
 import { ArchiveReader } from "../../package/mod.ts";
 import { unusableBackup } from "./backup_error.ts";
 import {
@@ -29,10 +29,12 @@ import {
   savedMode,
 } from "./backup_format.ts";
 import { STORES } from "./contents/store_list.ts";
+import { decodeName } from "../../host/sys/file_events/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
 
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
+const OWNER_READ_BIT = 0o400;
 /** The next backup has to list each folder. */
 const FOLDER_READ_BITS = 0o500;
 /** The largest timestamp that a `Date` can hold. */
@@ -66,7 +68,7 @@ export async function checkBackup(path: string): Promise<void> {
   if (Buffer.compare(hash.digest(), digest) !== 0) throw unusableBackup("it was cut off, or changed since");
 }
 
-/** Unpacks a verified backup into the empty `folder`. */
+/** Unpacks a verified backup into the empty `folder`, and syncs its files. */
 export async function unpackBackup(path: string, folder: string): Promise<UnpackedBackup> {
   const file = Bun.file(path);
   const content = file.slice(FIRST_LINE.length, file.size - DIGEST_BYTES).stream();
@@ -78,14 +80,17 @@ export async function unpackBackup(path: string, folder: string): Promise<Unpack
   const doubts = new Map<string, string>();
   const links = new Map<Buffer, string>();
   const folderModes = new Map<Buffer, number>();
+  using writer = new FolderWriter(folder);
   for (;;) {
     const bytes = await reader.whole("the head of a file", HEAD_BYTES_MAX);
     if (bytes.length === 0) break;
     const entry = entryOf(bytes);
-    const target = Buffer.concat([Buffer.from(`${folder}/`), Buffer.from(entry.path, entry.encoding)]);
+    const pathBytes = Buffer.from(entry.path, entry.encoding);
+    const target = Buffer.concat([Buffer.from(`${folder}/`), pathBytes]);
     const needed = entry.kind === "folder" ? target : target.subarray(0, target.lastIndexOf("/"));
     mkdirSync(needed, { recursive: true, mode: FOLDER_MODE });
     if (entry.kind === "file") await writeFile(reader, entry, target);
+    if (!isUnreadableFile(entry)) await writer.markUnsynced([{ kind: entry.kind, path: decodeName(pathBytes) }]);
     if (entry.kind === "link") links.set(target, entry.target!);
     if (entry.kind === "folder" && isServiceFile(entry.path)) folderModes.set(target, entry.mode);
     if (entry.doubt !== undefined) doubts.set(basename(entry.path), entry.doubt);
@@ -93,13 +98,16 @@ export async function unpackBackup(path: string, folder: string): Promise<Unpack
   await reader.end();
   // The links come last, when all their folders exist, so that nothing is created through one.
   for (const [path, target] of links) symlinkSync(Buffer.from(target, "latin1"), path);
+  // A sync after each file would flush the drive once for each.
+  await writer.sync();
   // A folder may lose its write permission only when it is filled.
   for (const [path, mode] of folderModes) chmodSync(path, mode | FOLDER_READ_BITS);
   return { ...head, doubts };
 }
 
 /** Extracts one file. It never overwrites a file, and follows no link, because none exists yet. */
-async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: EntryHead, target: Buffer): Promise<void> {
+async function writeFile(reader: ArchiveReader, entry: EntryHead, target: Buffer): Promise<void> {
+  const { path, mode, modifiedAt } = entry;
   const fd = openSync(target, "wx", FILE_MODE);
   using _ = ownedFile(fd);
   let size = 0;
@@ -114,7 +122,12 @@ async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: Entr
   ftruncateSync(fd, size);
   futimesSync(fd, modifiedAt / 1000, modifiedAt / 1000);
   fchmodSync(fd, mode);
-  fsyncSync(fd);
+  if (isUnreadableFile(entry)) fsyncSync(fd);
+}
+
+/** Whether a file's owner cannot open it again, so that it has to be synced before it is closed. */
+function isUnreadableFile({ kind, mode }: EntryHead): boolean {
+  return kind === "file" && (mode & OWNER_READ_BIT) === 0;
 }
 
 function writeWithoutZeros(fd: number, part: Uint8Array, offset: number): void {

@@ -9,7 +9,6 @@ import {
   type LocalFacts,
   LocalInstanceCache,
   localInstances,
-  WATCH_POLL_MS,
 } from "../service_discovery/mod.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
 import type { Network } from "../network/mod.ts";
@@ -64,23 +63,14 @@ export class ClusterOverview {
     };
   }
 
-  members(): Promise<Member[]> {
-    return this.#members(this.#localCache.now());
-  }
-
   /** The addresses, without ports, at which this node knows the other members. */
   hosts(): string[] {
     return this.options.network()?.remoteNodes.members().flatMap(({ address }) => parseHostPort(address)?.host ?? []) ??
       [];
   }
 
-  /** Like `members`, for a caller that polls. This node's count of instances may be as old as the list of `watch`. */
-  recentMembers(): Promise<Member[]> {
-    return this.#members(this.#localCache.recent(WATCH_POLL_MS));
-  }
-
-  async #members(facts: LocalFacts): Promise<Member[]> {
-    const own = await this.#self(facts);
+  async members(): Promise<Member[]> {
+    const own = await this.#self(this.#localCache.count());
     const network = this.options.network();
     const all = network === undefined
       ? [own]
@@ -123,13 +113,13 @@ export class ClusterOverview {
   }
 
   async #instances(facts: LocalFacts, service: string | undefined): Promise<CatalogInstance[]> {
-    const self = await this.#self(facts);
+    const self = await this.#self(facts.running.length);
     const network = this.options.network();
     const own = localInstances(self, facts, network, service);
     return [...own, ...network?.remoteNodes.instances(service) ?? []].sort(compareInstances);
   }
 
-  async #self({ running }: LocalFacts): Promise<Member> {
+  async #self(instances: number): Promise<Member> {
     const { node, authority } = await this.options.who();
     const { settings, version } = this.options;
     const network = this.options.network();
@@ -142,7 +132,7 @@ export class ClusterOverview {
       region: settings.region,
       zone: settings.zone,
       version,
-      instances: running.length,
+      instances,
       isAuthority: authority !== undefined,
       isSelf: true,
     };

@@ -9,7 +9,7 @@ export const WATCH_MS_MIN = 100 * MS;
 /** The minimum interval between updates to a watcher of all services, which can be megabytes in a large cluster. */
 export const WATCH_ALL_MS_MIN = 1 * SECOND;
 /** The poll interval for this node's own instances, which start, stop and change load without a notification. */
-export const WATCH_POLL_MS = 5 * SECOND;
+const WATCH_POLL_MS = 5 * SECOND;
 
 /** The shared snapshot of the instances of one service, or of all services. */
 interface View {

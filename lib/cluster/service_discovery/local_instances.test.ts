@@ -1,7 +1,8 @@
-import { Notifier } from "../../base/mod.ts";
+import { Notifier, SECOND } from "../../base/mod.ts";
 import { expect, test } from "bun:test";
-import { eachInHome } from "../../base/testing/mod.ts";
-import type { NameOwner } from "../../host/home/mod.ts";
+import { utimesSync } from "node:fs";
+import { eachInHome, eachOnSteadyClock } from "../../base/testing/mod.ts";
+import { type NameOwner, runDirectory } from "../../host/home/mod.ts";
 import { DEFAULT_CONDITION, type LocalFacts, LocalInstanceCache, localInstances } from "./local_instances.ts";
 import { AdvertisementTable } from "./advertisement_table.ts";
 
@@ -9,6 +10,7 @@ const who = { name: "one", id: "a".repeat(32), region: "r", zone: "z" };
 const owner = (service: string, instance: string) => ({ service, instance, socket: `/run/${instance}` }) as NameOwner;
 
 eachInHome(() => {});
+const steady = eachOnSteadyClock();
 
 test("many who ask at once share one scan, and nobody sees what was before the last change", () => {
   const notifier = new Notifier();
@@ -24,13 +26,24 @@ test("many who ask at once share one scan, and nobody sees what was before the l
   expect(seen(cache.now())).toEqual(["hello@3"]);
 });
 
-test("a caller chooses how old a scan may be", () => {
+test("the instances are counted again only after a change, or after ten seconds", () => {
+  const notifier = new Notifier();
   let scans = 0;
-  const node = { conditions: () => new Map([[`hello@${++scans}`, DEFAULT_CONDITION]]) };
-  const cache = new LocalInstanceCache(node, new Notifier());
-  const first = cache.now();
-  expect(cache.recent(Infinity)).toBe(first);
-  expect(cache.recent(0)).not.toBe(first);
+  const cache = new LocalInstanceCache({ conditions: () => (scans++, new Map()) }, notifier);
+  const run = runDirectory();
+  function scansOfTwoCounts(): number {
+    scans = 0;
+    expect([cache.count(), cache.count()]).toEqual([0, 0]);
+    return scans;
+  }
+  utimesSync(run, 1, 1);
+  expect([scansOfTwoCounts(), scansOfTwoCounts()]).toEqual([1, 0]);
+  notifier.notify();
+  expect(scansOfTwoCounts()).toBe(1);
+  utimesSync(run, 2, 2);
+  expect(scansOfTwoCounts()).toBe(1);
+  steady.nowMs += 10 * SECOND;
+  expect(scansOfTwoCounts()).toBe(1);
 });
 
 test("an instance is said to listen where it does: at the address of the settings, not always at 127.0.0.1", () => {

@@ -1,6 +1,7 @@
-import { formatAddress, type Notifier } from "../../base/mod.ts";
+import { formatAddress, type Notifier, SECOND } from "../../base/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
-import { type NameOwner, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import { existingRunDirectory, type NameOwner, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import { FolderScanCache } from "../../host/sys/mod.ts";
 import type { Condition, LocalNode } from "../peer_api/mod.ts";
 import type { AdvertisementTable } from "./advertisement_table.ts";
 
@@ -8,6 +9,8 @@ import type { AdvertisementTable } from "./advertisement_table.ts";
 export const DEFAULT_CONDITION: Condition = { health: "up", load: 0 };
 /** How long a scan of this node's running instances is cached, unless a change is notified. */
 const CACHE_MS = 1000;
+/** How long `count` may include a `cell run` that was killed, and so has left its files. */
+const COUNT_MS = 10 * SECOND;
 
 /** The instances on this node, with their health and load. */
 export interface LocalFacts {
@@ -25,6 +28,7 @@ export interface Listening {
 /** Scans and caches the instances that run on this node. A scan opens one file per instance. */
 export class LocalInstanceCache {
   #last: { readonly facts: LocalFacts; readonly seen: number; readonly atMs: number } | undefined;
+  readonly #counts = new FolderScanCache<number>();
 
   /** A notification of `changed` invalidates the cache. */
   constructor(private readonly node: Pick<LocalNode, "conditions">, private readonly changed: Notifier) {}
@@ -39,10 +43,17 @@ export class LocalInstanceCache {
     return facts;
   }
 
-  /** Returns the cached scan if it is younger than `ageMsMax` and no change was notified since; otherwise scans again. */
-  recent(ageMsMax: number = CACHE_MS): LocalFacts {
+  /** The number of instances. The store and the gateway poll it, so it is cached until an instance begins or ends. */
+  count(): number {
+    const run = existingRunDirectory();
+    const key = `${this.changed.count} ${Math.floor(performance.now() / COUNT_MS)}`;
+    return run === undefined ? 0 : this.#counts.get(run, key, () => this.now().running.length);
+  }
+
+  /** Returns the cached scan if it is younger than `CACHE_MS` and no change was notified since; otherwise scans again. */
+  recent(): LocalFacts {
     const last = this.#last;
-    const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < ageMsMax;
+    const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < CACHE_MS;
     return isRecent ? last!.facts : this.now();
   }
 }

@@ -16,7 +16,7 @@ export { AdvertisementTable } from "./advertisement_table.ts";
 export { compareInstances } from "./instance_from_catalog.ts";
 export { CatalogPublisher } from "./catalog_publisher.ts";
 export { ChangeNotifier } from "./change_notifier.ts";
-export { InstanceWatchers, WATCH_POLL_MS } from "./instance_watchers.ts";
+export { InstanceWatchers } from "./instance_watchers.ts";
 export { type LocalFacts, LocalInstanceCache, localInstances } from "./local_instances.ts";
 export { memberSummary } from "./member_summary.ts";
 export { RemoteNodes } from "./remote_nodes.ts";

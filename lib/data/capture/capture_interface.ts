@@ -1,3 +1,4 @@
+import type { Notifier } from "../../base/mod.ts";
 import type { Change, FileTable } from "../changes/mod.ts";
 
 /** Reads the changes of a folder that one copy still lacks. */
@@ -63,8 +64,11 @@ export interface CaptureOptions {
 export interface Rest {
   /** The folder had no change from the rest's beginning up to this time, on the wall clock. It stops at the end. */
   readonly untilMs: number;
-  /** Resolves within a second of a change, after `Capture.wake`, and after `REST_MS_MAX`. */
-  readonly ended: Promise<void>;
+  /**
+   * Has `woken` notified once, when the rest ends: within a second of an event, at `Capture.wake`, and within
+   * `REST_REVIEW_MS` of any other change. A further call with the same notifier has no effect.
+   */
+  notifyAtEnd(woken: Notifier): void;
 }
 
 /** Tracks the changes that a program makes to its folder. */

@@ -112,6 +112,18 @@ export class DatabaseImage extends FileImage {
     return false;
   }
 
+  /** Reads the version of a page from before its last commit in the WAL. Returns undefined unless it has this hash. */
+  readEarlier(index: number, hash: bigint, into: Buffer): Buffer | undefined {
+    const { blockBytes } = this;
+    const wal = this.#wal;
+    if (!wal?.offsets.has(index) || hash === UNKNOWN_HASH) return undefined;
+    const offset = wal.earlierOffsets.get(index);
+    const page = offset === undefined
+      ? readAt(this.file.fd(), index * blockBytes, blockBytes, into)
+      : readAt(wal.fd(), offset, blockBytes, into);
+    return page.length === blockBytes && hashBlock(page, index) === hash ? page : undefined;
+  }
+
   protected override read(first: number, count: number, into: Buffer): Buffer {
     const { blockBytes } = this;
     const log = this.#journal ?? this.#wal;

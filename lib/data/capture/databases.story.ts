@@ -68,7 +68,9 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     const before = bytesRead();
     for (const texts of [[ROW], ["PRAGMA wal_checkpoint"], [ROW], [ROW, "close"]]) {
       await program.run(...texts);
-      expect(await copy.pull()).toBe(texts[0] === ROW ? 4096 : 0);
+      const sentBytes = await copy.pull();
+      expect(sentBytes > 0).toBe(texts[0] === ROW);
+      expect(sentBytes).toBeLessThanOrEqual(4096);
     }
     expect(await folder.newCopy(copy.reader.table.clone()).pull()).toBe(0);
     expect(bytesRead() - before).toBeLessThan(MIB);

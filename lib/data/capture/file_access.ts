@@ -1,6 +1,8 @@
-import { close, closeSync, constants, fstatSync, openSync, unlinkSync } from "node:fs";
+import { type BigIntStats, close, closeSync, constants, fstatSync, openSync, unlinkSync } from "node:fs";
 import { MIB, SECOND, tolerating } from "../../base/mod.ts";
 import { IN, type ProcessFiles } from "../../host/sys/file_events/mod.ts";
+import { descriptorLimit } from "../../host/sys/mod.ts";
+import { isKeyPath } from "../watch/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { usesWal } from "./database_file.ts";
 import type { ProgramPause } from "./program_pause.ts";
@@ -9,7 +11,11 @@ import type { WriteLogs } from "./write_logs.ts";
 /** The inotify events after which a name refers to a different file, or to none. */
 export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
 /** The maximum number of files kept open. Each has up to three descriptors. */
-const OPEN_FILES_MAX = 64;
+export const OPEN_FILES_MAX = 64;
+/** The maximum for the databases of keys, whose worker keeps as many open. Opening one costs more than reading a commit. */
+export const OPEN_KEYS_MAX = 1024;
+/** Keys go beyond `OPEN_FILES_MAX` only while the process uses less than this share of its descriptors. */
+const DESCRIPTORS_SHARE_MAX = 1 / 4;
 /** Up to this many files of a folder stay open even when idle. */
 export const IDLE_FILES_MAX = 8;
 /** Further files are closed after they were not read for this long. */
@@ -114,6 +120,12 @@ export class FileAccess {
     throw new FileReplaced();
   }
 
+  /** Returns the main file's status, if the file is open and still has a name. That saves resolving its path. */
+  openStatus(): BigIntStats | undefined {
+    const found = this.#fds[""] === undefined ? undefined : fstatSync(this.#fds[""], { bigint: true });
+    return found?.nlink === 0n ? undefined : found;
+  }
+
   logFd(suffix: Exclude<Suffix, "">): number | undefined {
     // A journal that `JournalDelay` has leased cannot be opened, and has no records.
     return this.#fds[suffix] ?? tolerating(suffix === "-journal" ? ["EAGAIN"] : [], () => this.#open(suffix));
@@ -205,8 +217,27 @@ export class FileAccess {
   #open(suffix: Suffix): number | undefined {
     const { opened, folder } = this.context;
     opened.delete(this);
-    if (opened.add(this).size > OPEN_FILES_MAX) opened.values().next().value!.close();
-    return this.#fds[suffix] = folder.openFile(this.path + suffix);
+    opened.add(this);
+    try {
+      return this.#fds[suffix] = folder.openFile(this.path + suffix);
+    } finally {
+      if (opened.size > OPEN_FILES_MAX) this.#closeOldest();
+    }
+  }
+
+  #closeOldest(): void {
+    const { opened } = this.context;
+    const oldest = opened.values();
+    if (this.#lacksDescriptors()) {
+      // If only one file were closed, the next key would get its low descriptor and seem to have room. The open keys
+      // would then grow until the process has no descriptor left.
+      while (opened.size > OPEN_FILES_MAX) oldest.next().value!.close();
+    } else if (!isKeyPath(this.path) || opened.size > OPEN_KEYS_MAX) oldest.next().value!.close();
+  }
+
+  /** The kernel gives out the lowest free descriptor, so the process has at least as many as that number. */
+  #lacksDescriptors(): boolean {
+    return Math.max(this.#fds[""] ?? 0, this.#fds["-wal"] ?? 0) >= DESCRIPTORS_SHARE_MAX * descriptorLimit();
   }
 
   #close(suffix: Suffix): void {
@@ -216,7 +247,7 @@ export class FileAccess {
     if (suffix === "-wal") this.hasEarlyWal = false;
     // The last close of a deleted file frees its blocks, which takes too long for a large file, or after each commit.
     const { nlink, size } = fstatSync(fd);
-    if (nlink === 0 && (size > MIB || suffix === "-journal")) close(fd, () => {});
+    if (nlink === 0 && (size > MIB || suffix !== "")) close(fd, () => {});
     else closeSync(fd);
   }
 }

@@ -11,6 +11,7 @@ import { LateRenames } from "./late_renames.ts";
 import { PathCopier } from "./path_copier.ts";
 import type { ProgramPause } from "./program_pause.ts";
 import { PAUSE, type Steps, TimeSlice } from "./steps.ts";
+import { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 import { TreeCopier } from "./tree_copier.ts";
 
@@ -110,9 +111,9 @@ export class FolderReader implements ChangeReader, PathListener {
       }
     }
     this.#state = "idle";
-    const { listeners, opened, files } = this.tracked;
+    const { listeners, opened } = this.tracked;
     if (listeners.values().some((other) => other instanceof FolderReader && other.#state === "reading")) return;
-    for (const { path } of opened) files.getIfInHeap(path)?.gapControl?.onReadersDone();
+    for (const file of opened) if (file instanceof TrackedFile && !file.isReplaced) file.gapControl?.onReadersDone();
   }
 
   onChange(path: string): void {

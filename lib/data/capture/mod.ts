@@ -24,6 +24,7 @@
  *   pages that it names are rehashed (`journal_watch.ts`). A journal that is missed costs a whole rehash, never a commit.
  *
  * `path_copier.ts` copies contents. `tree_copier.ts` adds renames, hard links, times and modes.
+ * `page_patches.ts` sends only the bytes that a small commit has changed in a database's pages.
  * `blank_blocks.ts` leaves out the zeros by which a file has grown.
  * `vanished_links.ts` finds the changes whose events name a hard link that is gone.
  * `silent_changes.ts` finds those that have no event, in a folder without `[cell.data]`.
@@ -55,4 +56,4 @@ export { openCapture } from "./open_capture.ts";
 export { PreparedCapture } from "./prepared_capture.ts";
 export { QUIET_FILE } from "./quiet_files.ts";
 export { readUnwatched, unreadable } from "./read_unwatched.ts";
-export { REST_MS_MAX } from "./resting_folders.ts";
+export { REST_REVIEW_MS } from "./resting_folders.ts";

@@ -1,5 +1,6 @@
 import { alignedDelayMs, orElse, SECOND, succeeds } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
+import { isKeyPath } from "../watch/mod.ts";
 import { BackgroundCheck } from "./background_check.ts";
 import type {
   Capture,
@@ -73,6 +74,7 @@ export class FolderCapture implements Capture, PathListener {
   #events = 0;
   #overflows = 0;
   #hasChanged = false;
+  #isPolling = false;
   #isClosed = false;
   readonly #dueMs = {
     notify: 0,
@@ -182,9 +184,12 @@ export class FolderCapture implements Capture, PathListener {
   async #poll(): Promise<void> {
     const { tracked } = this;
     this.#timer = undefined;
+    this.#isPolling = true;
     // The next read hits the same error, and reports it to its caller.
     await runSteps(this.#keepUp()).catch(() => this.#hasChanged = true);
-    if (this.#isClosed) return;
+    if (this.#rest !== undefined && !orElse(() => this.#isStill(), false)) this.#rest?.end();
+    this.#isPolling = false;
+    if (this.#isClosed || this.#rest !== undefined) return;
     const isIdle = this.#events === tracked.events && this.#active.size === 0 && !tracked.vanishedLinks.isSearching;
     this.#schedule(isIdle ? 1.5 * this.#pollMs : POLL_MS_MIN);
     this.#events = tracked.events;
@@ -196,12 +201,12 @@ export class FolderCapture implements Capture, PathListener {
     this.notify();
   }
 
-  /** Begins a rest, unless something is pending or a file could change without an event. Throws like a batch. */
-  #restIfStill(): void {
+  /** Whether nothing is pending, and no file could change without an event. Throws like a batch. */
+  #isStill(): boolean {
     const { tracked, tracked: { folder, mappable, mapped, watch } } = this;
     const isPolled = tracked.silentChanges !== undefined || tracked.writeLogs.isOn || watch.unwatched.size > 0;
-    if (isPolled || tracked.hasProgramEnded || tracked.unsettled.size > 0 || !tracked.vanishedLinks.isSettled) return;
-    const sinceMs = Date.now();
+    const isPending = tracked.unsettled.size > 0 || !tracked.vanishedLinks.isSettled;
+    if (isPolled || isPending || tracked.hasProgramEnded) return false;
     folder.assertPresent();
     mappable.expire();
     mapped.addNew();
@@ -212,15 +217,25 @@ export class FolderCapture implements Capture, PathListener {
       return file?.stamp !== undefined && !file.isDatabase;
     };
     const hasChanged = this.#hasChanged || this.#events !== tracked.events || this.#overflows !== tracked.overflows;
-    if (hasChanged || mapped.files.size > 0 || !mappable.hasNone(mayBeMapped)) return;
+    return !hasChanged && mapped.files.size === 0 && mappable.hasNone(mayBeMapped);
+  }
+
+  /** Throws like a batch. */
+  #restIfStill(): void {
+    const { folder, mappable, watch } = this.tracked;
+    const sinceMs = Date.now();
+    if (!this.#isStill()) return;
     clearTimeout(this.#timer);
     this.#timer = undefined;
     mappable.onOpen = () => this.wake();
     const onEnd = (): void => {
       this.#rest = mappable.onOpen = undefined;
-      this.#schedule(POLL_MS_MIN);
+      this.#pollMs = POLL_MS_MIN;
+      // A poll that reviews the rest schedules the next one itself.
+      if (!this.#isPolling) this.#schedule(POLL_MS_MIN);
     };
-    this.#rest = new FolderRest({ eventsFd: watch.fd, assertPresent: () => folder.assertPresent(), onEnd }, sinceMs);
+    const assertPresent = (): void => folder.assertPresent();
+    this.#rest = new FolderRest({ eventsFd: watch.fd, assertPresent, review: () => void this.#poll(), onEnd }, sinceMs);
   }
 
   *#keepUp(): Steps {
@@ -250,7 +265,9 @@ export class FolderCapture implements Capture, PathListener {
     // A deleted file takes up space for as long as it is open.
     for (const file of tracked.opened) {
       if (file.isReplaced || (file.atWalRemoval !== undefined && !file.createsWal)) file.close();
-      else if (!tracked.files.getIfInHeap(file.path)?.isDatabase) file.closeIfIdle(performance.now());
+      else if (isKeyPath(file.path) || !tracked.files.getIfInHeap(file.path)?.isDatabase) {
+        file.closeIfIdle(performance.now());
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { copyMarked } from "./copy_marked.ts";
 import { isDatabase } from "./database_file.ts";
+import { DatabaseImage } from "./database_image.ts";
 import { FileReplaced } from "./file_access.ts";
 import { type FileImage, FileTooLarge } from "./file_image.ts";
 import { type GrowingFile, GrowthImage } from "./growing_file.ts";
@@ -22,6 +23,8 @@ import type { TrackedFolder } from "./tracked_folder.ts";
 const STEP_BYTES = MIB;
 const STEP_BYTES_MAX = 8 * MIB;
 const PASSES_MAX = 1000;
+/** More changed pages than this are mostly being filled, so looking for their unchanged bytes would not pay. */
+const PATCHED_PAGES_MAX = 16;
 /**
  * How long deletions must pause before a database is removed from a copy, since they may be the start of `rm -r` of the
  * whole folder.
@@ -142,8 +145,12 @@ export class PathCopier {
   }
 
   *#copyInPasses(file: TrackedFile): Steps {
+    const { pause } = this.tracked;
     for (let pass = 1, beganAtMs = performance.now(); pass <= PASSES_MAX; pass++) {
       if (pass > 2 && file.gapControl) yield* file.gapControl.onInterrupted(performance.now() - beganAtMs);
+      // Without a pause, a file that changes more often than it can be copied takes all passes, which last for minutes.
+      const isPaused = pass > 2 && pause !== undefined && !file.isDatabase && !this.tracked.hasProgramEnded;
+      this.queue.isProgramHeld ||= isPaused;
       const { writes } = file;
       const image = yield* this.#imageOf(file);
       if (image === undefined) return;
@@ -176,7 +183,7 @@ export class PathCopier {
         return this.#complete(file, image);
       }
       if (image instanceof GrowthImage) image.origin.onOverwritten();
-      yield isIntact || pass === 1 ? undefined : PAUSE;
+      yield isIntact || pass === 1 || isPaused ? undefined : PAUSE;
       file.drain();
       if (!isIntact && pass > 1 && activity === file.writes + file.walWrites) file.distrust(image);
     }
@@ -199,17 +206,15 @@ export class PathCopier {
   /** Copies all of these blocks, or none if the program has overwritten one. */
   #copyBlocks(file: TrackedFile, image: FileImage, blocks: readonly number[]): boolean {
     const { path } = file;
-    const { size, blockBytes, blockCount, runBlocks } = image;
-    const writes: Change[] = [];
-    for (let at = 0, count; at < blocks.length && blocks[at]! < blockCount; at += count) {
-      const first = blocks[at]!;
-      for (count = 1; count < Math.min(runBlocks, blockCount - first) && blocks[at + count] === first + count;) count++;
-      const bytes = image.readVerified(first, count);
-      if (bytes === undefined) return false;
-      writes.push({ kind: "write", path, offset: first * blockBytes, bytes });
-    }
-    const found = fstatSync(file.fd());
+    const { size, blockBytes } = image;
     const entry = this.#entry(path);
+    const present = blocks.filter((index) => index < image.blockCount);
+    const isSmallCommit = image instanceof DatabaseImage && present.length <= PATCHED_PAGES_MAX;
+    const writes = isSmallCommit && entry?.kind === "file" && entry.blockBytes === blockBytes
+      ? this.tracked.pagePatches.changesFor(entry, image, present)
+      : writesOf(path, image, present);
+    if (writes === undefined) return false;
+    const found = fstatSync(file.fd());
     const change = {
       kind: "file",
       path,
@@ -260,4 +265,17 @@ export class PathCopier {
   #entry(path: string): TableEntry | undefined {
     return this.queue.table.entries.get(path);
   }
+}
+
+/** Reads these blocks, in runs. Returns undefined if the program has overwritten one. */
+function writesOf(path: string, image: FileImage, blocks: readonly number[]): Change[] | undefined {
+  const writes: Change[] = [];
+  for (let at = 0, count; at < blocks.length; at += count) {
+    const first = blocks[at]!;
+    for (count = 1; count < image.runBlocks && blocks[at + count] === first + count;) count++;
+    const bytes = image.readVerified(first, count);
+    if (bytes === undefined) return undefined;
+    writes.push({ kind: "write", path, offset: first * image.blockBytes, bytes });
+  }
+  return writes;
 }

@@ -1,8 +1,9 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin, MINUTE, SECOND } from "../../base/mod.ts";
 import { lacksTools } from "../../base/testing/mod.ts";
+import { FileImage } from "./file_image.ts";
 import { ProgramPause } from "./program_pause.ts";
 import { CapturedFolder } from "./testing/captured_folder.ts";
 
@@ -49,6 +50,24 @@ describe.skipIf(process.platform !== "linux" || lacksTools("python3"))("a progra
     },
     MINUTE,
   );
+
+  test("it is stopped if it overwrites a file between each hashing and copying of it", async () => {
+    using folder = new CapturedFolder();
+    await using program = Bun.spawn(["sleep", "1000"]);
+    folder.pids = [program.pid];
+    folder.mayPause = true;
+    let versions = 0;
+    const overwrite = (): void => folder.write("table", String(++versions).padEnd(300_000));
+    overwrite();
+    const { differences } = FileImage.prototype;
+    using _passes = spyOn(FileImage.prototype, "differences").mockImplementation(function (this: FileImage, ...args) {
+      if (!isStopped(program.pid)) overwrite();
+      return differences.apply(this, args);
+    });
+    const copy = folder.newCopy();
+    await copy.pull();
+    expect(Number(copy.text("table"))).toBe(versions);
+  }, MINUTE);
 
   test("it is not stopped for a single database", async () => {
     using folder = new CapturedFolder();

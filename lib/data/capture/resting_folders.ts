@@ -2,13 +2,13 @@
  * Watches all folders in which nothing happens with one timer, so that an idle service has none of its own. Each look
  * asks the kernel once whether any of them has an event.
  */
-import { MINUTE, MS, repeatAligned, succeeds } from "../../base/mod.ts";
+import { MINUTE, MS, type Notifier, repeatAligned, succeeds } from "../../base/mod.ts";
 import { readableAmong } from "../../host/sys/mod.ts";
 import { OpenEvents } from "../watch/mod.ts";
 import type { Rest } from "./capture_interface.ts";
 
-/** The longest rest. The periodic work that follows it finds what no event reports, such as a late mapping. */
-export const REST_MS_MAX: number = 2 * MINUTE;
+/** The interval at which a resting folder looks for what no event reports, such as a late mapping. */
+export const REST_REVIEW_MS: number = 2 * MINUTE;
 const LOOK_MS = 500 * MS;
 /** Every so many looks check that each folder is there. One that is renamed or covered by a mount has no event. */
 const LOOKS_PER_CHECK = 4;
@@ -19,6 +19,8 @@ export interface RestingFolder {
   readonly eventsFd: number;
   /** Throws if the folder has been deleted or replaced. */
   assertPresent(): void;
+  /** Called every `REST_REVIEW_MS`. It ends the rest if it finds anything. */
+  review(): void;
   /** Called once, when the rest ends. */
   onEnd(): void;
 }
@@ -31,8 +33,8 @@ let lookedAtMs = 0;
 
 /** One rest of one folder. Its creator must have delivered all events from before `sinceMs`. */
 export class FolderRest implements Rest {
-  readonly #ended = Promise.withResolvers<void>();
-  readonly #endsAtMs = performance.now() + REST_MS_MAX;
+  readonly #woken = new Set<Notifier>();
+  #reviewAtMs = performance.now() + REST_REVIEW_MS;
   #finalMs: number | undefined;
 
   constructor(private readonly folder: RestingFolder, private readonly sinceMs: number) {
@@ -45,8 +47,8 @@ export class FolderRest implements Rest {
     return this.#finalMs ?? Math.max(this.sinceMs, lookedAtMs);
   }
 
-  get ended(): Promise<void> {
-    return this.#ended.promise;
+  notifyAtEnd(woken: Notifier): void {
+    this.#woken.add(woken);
   }
 
   end(): void {
@@ -54,7 +56,14 @@ export class FolderRest implements Rest {
     if (rests.size === 0) looking!.abort();
     this.#finalMs = this.untilMs;
     this.folder.onEnd();
-    this.#ended.resolve();
+    for (const woken of this.#woken) woken.notify();
+  }
+
+  #check(nowMs: number): void {
+    if (!succeeds(() => this.folder.assertPresent())) return this.end();
+    if (nowMs < this.#reviewAtMs) return;
+    this.#reviewAtMs = nowMs + REST_REVIEW_MS;
+    this.folder.review();
   }
 
   static #look(): void {
@@ -63,7 +72,7 @@ export class FolderRest implements Rest {
     const all = [...rests];
     for (const index of readableAmong(all.map(({ folder }) => folder.eventsFd))) all[index]!.end();
     if (++looks % LOOKS_PER_CHECK === 0) {
-      for (const rest of rests) if (nowMs >= rest.#endsAtMs || !succeeds(() => rest.folder.assertPresent())) rest.end();
+      for (const rest of rests) rest.#check(nowMs);
     }
     // The rests that have just ended keep the time of the previous look.
     lookedAtMs = wallMs;

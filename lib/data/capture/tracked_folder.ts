@@ -19,6 +19,7 @@ import type { FolderContext, PathListener } from "./folder_context.ts";
 import type { InitialState } from "./initial_state.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import { MovedContents } from "./moved_contents.ts";
+import { PagePatches } from "./page_patches.ts";
 import { ProgramPause } from "./program_pause.ts";
 import { QuietFiles } from "./quiet_files.ts";
 import { SilentChanges } from "./silent_changes.ts";
@@ -42,6 +43,7 @@ export class TrackedFolder implements FolderContext, Disposable {
   readonly unsettled = new Set<TrackedFile>();
   readonly mapped: MappedFiles = new MappedFiles(this);
   readonly vanishedLinks: VanishedLinks = new VanishedLinks(this);
+  readonly pagePatches: PagePatches = new PagePatches();
   readonly processes: ProcessFiles;
   readonly mappable: MappableFiles;
   readonly writeLogs: WriteLogs<TrackedFile>;

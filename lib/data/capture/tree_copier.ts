@@ -251,8 +251,10 @@ export class TreeCopier {
 
   /** Returns a path's status, unless the path is missing or is not copied. `PathCopier` reports an unreadable one. */
   #status(path: string): BigIntStats | undefined {
-    const { folder, watch } = this.tracked;
-    const found = isInnerPath(path) ? tolerating(["EACCES"], () => folder.exactStat(path)) : undefined;
+    const { files, folder, watch } = this.tracked;
+    // The database of a key never moves, so its descriptor and its path name the same file.
+    const found = (isKeyPath(path) ? files.getIfInHeap(path)?.openStatus() : undefined) ??
+      (isInnerPath(path) ? tolerating(["EACCES"], () => folder.exactStat(path)) : undefined);
     return found === undefined || watch.filter.ignores(path, found.isDirectory()) ? undefined : found;
   }
 

@@ -31,6 +31,8 @@ export function isPageSize(bytes: number): boolean {
 export class WalReader {
   /** The position in the log of each page's last committed version. */
   readonly offsets = new Map<number, number>();
+  /** The position of the version before that, if this log has one. */
+  readonly earlierOffsets = new Map<number, number>();
   readonly pageBytes: number;
   /** The database's size after the last commit. */
   size: number | undefined;
@@ -102,6 +104,8 @@ export class WalReader {
         this.size = pageCount * this.pageBytes;
         listener?.resize(this.size);
         for (const { index, hash } of pending) {
+          const earlier = this.offsets.get(index);
+          if (earlier !== undefined) this.earlierOffsets.set(index, earlier);
           this.offsets.set(index, this.#end + FRAME.page);
           listener?.setHash(index, hash);
           this.#end += frameBytes;

@@ -52,6 +52,12 @@ export type Change =
   | { readonly kind: "attributes"; readonly path: string; readonly attributes: Attributes }
   | { readonly kind: "folder" | "remove"; readonly path: string };
 
+/** A path and its encoding. Several changes in a row have the same path, which is converted only once. */
+interface Name {
+  readonly path: string;
+  readonly bytes: Uint8Array;
+}
+
 /** Returns the folder that has a path, or "" for the root. */
 export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf("/")));
@@ -76,8 +82,10 @@ export function isInnerPath(path: string): boolean {
 /** Encodes changes. Several encodings can be concatenated and decoded as one. */
 export function encodeChanges(changes: readonly Change[]): Uint8Array {
   const writer = new ByteWriter();
+  let name: Name | undefined;
   for (const change of changes) {
-    writer.uint8(KINDS.indexOf(change.kind)).block(nameBytes(change.path));
+    if (name?.path !== change.path) name = { path: change.path, bytes: nameBytes(change.path) };
+    writer.uint8(KINDS.indexOf(change.kind)).block(name.bytes);
     if (change.kind === "patch") {
       writer.uint32(Number(change.hash >> 32n)).uint32(Number(BigInt.asUintN(32, change.hash)));
     }
@@ -100,7 +108,15 @@ export function encodeChanges(changes: readonly Change[]): Uint8Array {
 export function decodeChanges(bytes: Uint8Array): Change[] {
   const reader = new ByteReader(bytes);
   const changes: Change[] = [];
-  while (reader.left > 0) changes.push(readChange(reader));
+  let name: Name | undefined;
+  while (reader.left > 0) {
+    const kind = KINDS[reader.uint8("the kind of a change")];
+    name = readPath(reader, name);
+    if (kind === undefined) {
+      throw new MalformedError(`a change of ${JSON.stringify(name.path)} has a wrong kind or path`);
+    }
+    changes.push(readChange(reader, kind, name.path));
+  }
   return changes;
 }
 
@@ -123,12 +139,15 @@ function readName(reader: ByteReader, bytesMax: number, what: string): string {
   return decodeName(Buffer.from(reader.block(bytesMax, what)));
 }
 
-function readChange(reader: ByteReader): Change {
-  const kind = KINDS[reader.uint8("the kind of a change")];
-  const path = readName(reader, PATH_BYTES_MAX, "a path");
-  if (kind === undefined || !isInnerPath(path)) {
-    throw new MalformedError(`a change of ${JSON.stringify(path)} has a wrong kind or path`);
-  }
+function readPath(reader: ByteReader, last: Name | undefined): Name {
+  const bytes = reader.block(PATH_BYTES_MAX, "a path");
+  if (last !== undefined && Buffer.compare(bytes, last.bytes) === 0) return last;
+  const path = decodeName(Buffer.from(bytes));
+  if (isInnerPath(path)) return { path, bytes };
+  throw new MalformedError(`a change of ${JSON.stringify(path)} has a wrong kind or path`);
+}
+
+function readChange(reader: ByteReader, kind: Change["kind"], path: string): Change {
   if (kind === "write") {
     return { kind, path, offset: reader.uint48("an offset"), bytes: reader.block(WRITE_BYTES_MAX, "blocks") };
   }

@@ -51,6 +51,11 @@ export class FileTable {
   #checksum = 0n;
   /** The part of the checksum that comes from entries with names that are not UTF-8. */
   #nonUtf8Checksum = 0n;
+  /**
+   * The entry that was changed last, which the checksums and digests lack until `#settle`. A commit changes one entry
+   * four times or more, and hashing the entry each time would cost more than the changes.
+   */
+  #changing: TableEntry | undefined;
   #blocks = 0;
   #folders = 0;
 
@@ -66,11 +71,13 @@ export class FileTable {
 
   /** The folder's checksum. It covers paths, kinds and contents, but not attributes or hard links. */
   get checksum(): string {
+    this.#settle();
     return this.#checksum.toString(16);
   }
 
   /** A hash of 8 bytes for each bucket of paths. Unlike the checksum, it covers attributes. */
   get digests(): Uint8Array {
+    this.#settle();
     return new Uint8Array(this.#digests.slice().buffer);
   }
 
@@ -116,8 +123,9 @@ export class FileTable {
   /** Adds or replaces an entry without copying it. If two tables share an entry, a change of one corrupts the other. */
   set(entry: TableEntry): void {
     const before = this.#entries.get(entry.path);
-    if (before !== undefined) this.#toggleInChecksum(before);
-    this.#toggleInChecksum(entry);
+    if (before === undefined) this.#settle();
+    else this.#beginChange(before);
+    this.#changing = entry;
     this.#blocks += blockCount(entry) - blockCount(before);
     this.#folders += Number(entry.kind === "folder") - Number(before?.kind === "folder");
     this.#entries.set(entry.path, entry);
@@ -133,6 +141,7 @@ export class FileTable {
 
   /** Returns an equal table. The two share each entry until one changes it. */
   clone(): FileTable {
+    this.#settle();
     const table = new FileTable();
     table.#entries = this.#entries.clone();
     for (const entry of this.#entries.valuesInHeap()) shared.add(entry);
@@ -167,13 +176,12 @@ export class FileTable {
       throw new MalformedError(`a write to ${JSON.stringify(path)} has no whole blocks of a file`);
     }
     const { hashes, blockBytes } = entry;
-    this.#toggleInChecksum(entry);
+    this.#beginChange(entry);
     for (let at = 0, index = offset / blockBytes; at < bytes.length; at += blockBytes, index++) {
       const hash = hashBlock(bytes.subarray(at, at + blockBytes), index);
       entry.sum ^= hashes[index]! ^ hash;
       hashes[index] = hash;
     }
-    this.#toggleInChecksum(entry);
   }
 
   #patch(entry: TableEntry | undefined, { path, offset, bytes, hash }: Extract<Change, { kind: "patch" }>): void {
@@ -184,10 +192,9 @@ export class FileTable {
       throw new MalformedError(`a patch of ${JSON.stringify(path)} is not within one block of a file`);
     }
     const index = Math.floor(offset / entry.blockBytes);
-    this.#toggleInChecksum(entry);
+    this.#beginChange(entry);
     entry.sum ^= entry.hashes[index]! ^ hash;
     entry.hashes[index] = hash;
-    this.#toggleInChecksum(entry);
   }
 
   #addName({ kind, path, from }: Extract<Change, { from: string }>): void {
@@ -212,8 +219,7 @@ export class FileTable {
   }
 
   #replaceAttributes(entry: TableEntry, attributes: Attributes | undefined): void {
-    const hash = hashEntry(entry);
-    this.#digests[bucketOf(entry.path)]! ^= digestOf(hash, entry.attributes) ^ digestOf(hash, attributes);
+    this.#beginChange(entry);
     entry.attributes = attributes;
   }
 
@@ -232,12 +238,27 @@ export class FileTable {
   }
 
   #delete(entry: TableEntry): void {
-    this.#toggleInChecksum(entry);
+    this.#beginChange(entry);
+    this.#changing = undefined;
     this.#blocks -= blockCount(entry);
     if (entry.kind === "folder") this.#folders--;
     this.#entries.delete(entry.path);
     this.#foreignFolders.delete(entry.path);
     this.hardLinks.delete(entry.path);
+  }
+
+  /** Takes an entry of this table out of the checksums and digests, so that it can be changed. */
+  #beginChange(entry: TableEntry): void {
+    if (this.#changing?.path !== entry.path) {
+      this.#settle();
+      this.#toggleInChecksum(entry);
+    }
+    this.#changing = entry;
+  }
+
+  #settle(): void {
+    if (this.#changing !== undefined) this.#toggleInChecksum(this.#changing);
+    this.#changing = undefined;
   }
 
   #toggleInChecksum(entry: TableEntry): void {
@@ -264,9 +285,11 @@ function resized(before: TableEntry | undefined, change: Extract<Change, { kind:
   if (before?.kind !== "file" || before.blockBytes !== change.blockBytes) {
     return { ...change, hashes: new BigUint64Array(count), sum: 0n };
   }
-  const cut = before.hashes.subarray(count, blockCount(before));
-  const sum = cut.reduce((rest, hash) => rest ^ hash, before.sum);
-  cut.fill(0n);
+  let { sum } = before;
+  for (let index = count; index < blockCount(before); index++) {
+    sum ^= before.hashes[index]!;
+    before.hashes[index] = UNKNOWN_HASH;
+  }
   if (count <= before.hashes.length) return { ...change, hashes: before.hashes, sum };
   // Allocate spare capacity, since a database grows page by page.
   const hashes = new BigUint64Array(Math.ceil(count * 1.125));

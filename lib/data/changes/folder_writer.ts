@@ -1,17 +1,8 @@
-import {
-  constants,
-  fchmodSync,
-  ftruncateSync,
-  futimesSync,
-  mkdirSync,
-  openSync,
-  renameSync,
-  symlinkSync,
-} from "node:fs";
+import { constants, fchmodSync, ftruncateSync, mkdirSync, openSync, renameSync, symlinkSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { errorCode, MalformedError, MIB, periodicYield, SECOND } from "../../base/mod.ts";
+import { errorCode, MalformedError, MIB, periodicYield } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
-import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
+import { folderOf, joinPath, MILLISECOND_NS, setOpenFileTime, systemPath } from "../../host/sys/file_events/mod.ts";
 import { ownedFile } from "../../host/sys/mod.ts";
 import { PagedMap, PagedSet } from "../paged/mod.ts";
 import { afterLease } from "./after_lease.ts";
@@ -65,7 +56,8 @@ export class FolderWriter implements Disposable {
       this.#files.set(path, [change.mode, change.modifiedMs]);
       const fd = await this.#file(path);
       if (this.#open!.size !== change.size) ftruncateSync(fd, this.#open!.size = change.size);
-    } else {
+    } else if (change.kind === "attributes" && this.#keepsOpenMode(change)) this.#close(change.attributes.modifiedNs);
+    else {
       this.#close();
       if ("from" in change) return await this.#addName(change);
       if (change.kind === "attributes") return this.#setAttributes(change);
@@ -154,14 +146,20 @@ export class FolderWriter implements Disposable {
     renameSync(systemPath(this.#at(draft)), systemPath(this.#at(path)));
   }
 
-  #close(): void {
+  /** Whether a change sets only the time of the open file. The last change of each written file does. */
+  #keepsOpenMode({ path, attributes }: Extract<Change, { kind: "attributes" }>): boolean {
+    return this.#open?.path === path && this.#files.get(path)![0] === attributes.mode;
+  }
+
+  /** Closes the open file. Without `modifiedNs`, it gets the time of its "file" change. */
+  #close(modifiedNs?: bigint): void {
     if (this.#open === undefined) return;
     const { fd, path, mode: before } = this.#open;
     this.#open = undefined;
     const [mode, modifiedMs] = this.#files.get(path)!;
     using _ = ownedFile(fd);
     if (before !== mode) fchmodSync(fd, readableMode(mode, false));
-    futimesSync(fd, modifiedMs / SECOND, modifiedMs / SECOND);
+    setOpenFileTime(fd, modifiedNs ?? BigInt(Math.floor(modifiedMs)) * MILLISECOND_NS);
   }
 
   async #addName({ kind, path, from }: Extract<Change, { from: string }>): Promise<void> {

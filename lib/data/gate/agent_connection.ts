@@ -1,4 +1,4 @@
-import { CellError, type Code, retryWithin, toCellError } from "../../base/mod.ts";
+import { backoffMs, CellError, type Code, MS, retryWithin, toCellError } from "../../base/mod.ts";
 import { localSecret, NUCLEUS, socketFile } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
@@ -7,6 +7,11 @@ import { dialLocal } from "../../shm/mod.ts";
 
 /** The transient error codes, which mean that the agent is absent, stopping or frozen. */
 const PASSING: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
+/**
+ * The pauses between the attempts to reach an absent agent. They grow, because the attempts of 200 workers would otherwise
+ * take two cores, and the next agent could not start. `callSync` fails for up to `maxMs` after the agent is back.
+ */
+const REDIAL = { firstMs: 20 * MS, maxMs: 250 * MS };
 
 /** Whether an error means that the agent did not answer, as opposed to refusing. */
 export function isAgentAway(error: unknown): boolean {
@@ -42,7 +47,9 @@ export class AgentConnection {
   /** Resolves when the agent is connected. A lost connection is reopened at once, because `callSync` cannot connect. */
   connect(): Promise<RpcClient> {
     return this.#connecting ??= outsideCalls(async () => {
-      const client = await retryWithin(Infinity, () => this.#dial(), () => true);
+      let failures = 0;
+      const intervalMs = (): number => backoffMs(++failures, REDIAL.firstMs, REDIAL.maxMs);
+      const client = await retryWithin(Infinity, () => this.#dial(), () => true, { intervalMs });
       void client.closed.then(() => {
         this.#client = this.#connecting = undefined;
         void this.connect();

@@ -113,7 +113,12 @@ export class PagedMap<Value extends NonNullable<unknown>> {
 
   /** Yields the keys that begin with `prefix`, which must end with a whole character. */
   *keys(prefix = ""): Generator<string, void, void> {
-    for (const [key] of this.#walk(prefix)) yield key;
+    if (this.#pages !== undefined) {
+      for (const [key] of this.#walk(prefix)) yield key;
+      return;
+    }
+    // Most maps never have pages, and each batch lists several. `#walk` would make two arrays for each of their keys.
+    for (const key of [...this.#heap.keys()]) if (key.startsWith(prefix) && this.has(key)) yield key;
   }
 
   /** Yields the values of `keys`. */

@@ -1,7 +1,7 @@
 import { alignedDelayMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { dataPolicy } from "../../package/data_policy/mod.ts";
 import type { WriteCoverage } from "../../service/agent_api/mod.ts";
-import { type Capture, REST_MS_MAX } from "../capture/mod.ts";
+import { type Capture, REST_REVIEW_MS } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
@@ -123,8 +123,8 @@ export class Owner implements LinkOwner {
     if (rest === undefined || this.links.size > 0 || !ports.isOnlyMember()) return usualMs;
     const isPending = this.#waiters.length > 0 || this.#possible.length > 1 || this.#ownError !== undefined;
     if (isPending || !this.#reservation.current?.isAlone || !this.#reservation.isPublished) return usualMs;
-    void rest.ended.then(() => woken.notify());
-    return REST_MS_MAX;
+    rest.notifyAtEnd(woken);
+    return REST_REVIEW_MS;
   }
 
   /**

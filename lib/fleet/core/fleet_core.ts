@@ -37,7 +37,7 @@ const PROGRAMS_POLL_MS = 10 * SECOND;
 /** The dependencies of a `FleetCore`. It does no I/O except through them. */
 export interface FleetCoreOptions
   extends
-    Omit<ReconcilerOptions, "requestReconcile">,
+    Omit<ReconcilerOptions, "requestReconcile" | "serviceCount">,
     SilentOwnerWatchOptions,
     SuspectOwnerWatchOptions,
     DataReturnOptions {
@@ -408,7 +408,8 @@ export class FleetCore implements FleetState {
 
   #reconcilerOf(service: string): ServiceReconciler {
     const requestReconcile = (name: string) => this.requestReconcile(name);
-    const create = () => new ServiceReconciler(service, { ...this.options, requestReconcile });
+    const serviceCount = (): number => this.#reconcilers.size;
+    const create = () => new ServiceReconciler(service, { ...this.options, requestReconcile, serviceCount });
     return this.#reconcilers.getOrInsertComputed(service, create);
   }
 

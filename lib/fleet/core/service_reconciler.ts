@@ -52,6 +52,11 @@ export const EMPTY_WAIT_MS = 10 * SECOND;
  */
 const BUSY_POLL_MS = 100 * MS;
 const IDLE_POLL_MS = 10 * SECOND;
+/**
+ * With more than `services`, both intervals grow in proportion, up to `factorMax` times. The polls of 200 services would
+ * otherwise take 3 % of a core at rest, and a whole core while a new agent adopts their workers.
+ */
+const CROWDED = { services: 25, factorMax: 6 };
 
 /** The dependencies of a `ServiceReconciler`. */
 export interface ReconcilerOptions {
@@ -60,6 +65,8 @@ export interface ReconcilerOptions {
   readonly sha256: Sha256;
   steadyMs(): number;
   wallMs(): number;
+  /** The number of services that this node reconciles. */
+  serviceCount(): number;
   /** Asks for another `step` of a service. */
   requestReconcile(service: string): void;
 }
@@ -125,8 +132,9 @@ export class ServiceReconciler {
     // failed release's attempt while the previous release is restored.
     const attempt = status.attempt?.release === plan.releases[0]?.id ? status.attempt : undefined;
     const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
-    if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_POLL_MS : IDLE_POLL_MS));
-    else if (status.hasData) this.#wakeAt(nowMs + IDLE_POLL_MS);
+    const factor = Math.min(Math.max(1, this.options.serviceCount() / CROWDED.services), CROWDED.factorMax);
+    const pollMs = isBusy && local?.isHeldBack === false ? BUSY_POLL_MS : IDLE_POLL_MS;
+    if (local !== undefined || status.hasData) this.#wakeAt(nowMs + factor * pollMs);
     if (!this.#action.isRunning) this.#wakeAt(this.#action.retryAtMs);
     this.#withData = nodesWithData(plan);
     const hasNews = status.isHeld || status.isTakenOver || status.hasData || status.isByHand || status.copy;

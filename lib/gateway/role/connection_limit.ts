@@ -1,10 +1,6 @@
 import { LineQuota, MINUTE, MS } from "../../base/mod.ts";
-import {
-  descriptorLimit,
-  isDescriptorFreeBelow,
-  type PeerConnection,
-  peerConnections,
-} from "../../host/sys/tcp_listeners/mod.ts";
+import { descriptorLimit } from "../../host/sys/mod.ts";
+import { isDescriptorFreeBelow, type PeerConnection, peerConnections } from "../../host/sys/tcp_listeners/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import type { ListenerName } from "../settings/mod.ts";
 

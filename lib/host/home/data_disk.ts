@@ -15,7 +15,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { CellError, orElse, shellText, succeeds } from "../../base/mod.ts";
-import { namesIfReadable, replaceFile } from "../sys/mod.ts";
+import { FolderScanCache, replaceFile } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
 import { assertAnswers, type HungDisk, hungDiskAt, hungDisks } from "./hung_disks.ts";
 import { mountPointOf } from "./mount_point.ts";
@@ -65,10 +65,13 @@ export function assertDiskAnswers(service: string): void {
   assertAnswers(hungDiskOf(service));
 }
 
+const listings = new FolderScanCache<readonly string[]>();
+
 /** Lists `data/`. Empty if that is missing, or hangs. */
 export function dataFolderNames(): string[] {
   const data = join(home(), "data");
-  return hungDiskAt(data) === undefined ? namesIfReadable(data) : [];
+  if (hungDiskAt(data) !== undefined) return [];
+  return [...orElse(() => listings.get(data, "", () => readdirSync(data)), [])];
 }
 
 function recordedMountPoint(service: string): string | undefined {

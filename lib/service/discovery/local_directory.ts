@@ -14,6 +14,7 @@ import {
   servedNames,
   stateFile,
 } from "../../host/home/mod.ts";
+import { FolderScanCache } from "../../host/sys/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { dialLocal, type LocalTransport } from "../../shm/mod.ts";
 import {
@@ -24,7 +25,6 @@ import {
   type TransportChoice,
 } from "../../rpc/routing/mod.ts";
 import { readKeptSpecies } from "./kept_species_file.ts";
-import { FolderScanCache } from "./folder_scan_cache.ts";
 
 /** How many running services an error lists when none has a near name. */
 const LISTED_NAMES_MAX = 5;

@@ -95,7 +95,7 @@ export class Writing {
   /** Fetches what is missing, and surveys the cluster unless nothing has changed. */
   async #survey(): Promise<Survey> {
     const { node, node: { cluster, fleet }, collector, collector: { store } } = this;
-    const counts = [fleet.view?.recordChanges, fleet.stepped.count, cluster.changed.count, collector.arrivals];
+    const counts = [fleet.view?.recordChanges, fleet.localChanges, cluster.changed.count, collector.arrivals];
     const inputs = [fleet.view, ...counts, stampOf("node"), store.omissions().join()];
     const standing = collector.isFetching ? undefined : this.#standing.of(inputs);
     if (standing !== undefined) {

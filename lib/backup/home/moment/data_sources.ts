@@ -31,6 +31,8 @@ interface StoredRole {
 export class DataSources implements AsyncDisposable {
   readonly #cleanup = new AsyncDisposableStack();
   readonly #sources = new Map<string, DataSource>();
+  /** The size of each folder in `data/`. Every cut needs those of all other services. */
+  readonly #folderBytes = new Map<string, number>();
 
   /** `file` is the backup that is being written. */
   constructor(private readonly file: string) {}
@@ -86,9 +88,9 @@ export class DataSources implements AsyncDisposable {
   #bytesBeside(service: string): number {
     const data = join(home(), "data");
     const others = namesIfReadable(data).filter((name) => name !== service && this.#sources.get(name)?.kind !== "cut");
-    return sum(
-      others.map((name) => sum([...listFolder(join(data, name), []).files.values()].map(({ bytes }) => bytes))),
-    );
+    const measure = (name: string): number =>
+      sum([...listFolder(join(data, name), []).files.values()].map(({ bytes }) => bytes));
+    return sum(others.map((name) => this.#folderBytes.getOrInsertComputed(name, measure)));
   }
 
   /** Returns a cut, unless the owner cannot copy all files. Throws like `takeCut`. */

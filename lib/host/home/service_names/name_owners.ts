@@ -4,11 +4,14 @@ import { existingRunDirectory } from "../home_paths.ts";
 import { compareInstances, formatInstanceId, type InstanceId, isStandIn, parseInstanceId } from "./instance_id.ts";
 import { type LockRecord, namePaths, openLocked, readRecord, recordOf, removeStaleFiles } from "./name_lock.ts";
 import { markOf } from "./process_instance_marker.ts";
-import { ownedFile } from "../../sys/mod.ts";
+import { FolderScanCache, ownedFile } from "../../sys/mod.ts";
 
 const LOCK_EXTENSION = ".lock";
 /** The errors which mean that a file is not one of this user's locks: another user's file, a directory or a symlink. */
 const FOREIGN: ReadonlySet<unknown> = new Set(["EACCES", "EPERM", "EISDIR", "ELOOP"]);
+
+/** The agent looks names up for each connection, and listing the files of 200 services takes milliseconds. */
+const listings = new FolderScanCache<readonly InstanceId[]>();
 
 /** A live process that holds the name of a service, or of an instance of one, on this machine. */
 export interface NameOwner {
@@ -89,8 +92,9 @@ export function isListening({ socket }: NameOwner): boolean {
   return existsSync(socket);
 }
 
-function idsIn(run: string): InstanceId[] {
-  return idsOf(readdirSync(run));
+/** Returns the instance ids of the lock files in the run directory, held or not. Throws if it cannot be listed. */
+export function idsIn(run: string): readonly InstanceId[] {
+  return listings.get(run, "", () => idsOf(readdirSync(run)));
 }
 
 /** Returns the instance ids of the lock files among these file names. */
@@ -101,8 +105,8 @@ export function idsOf(files: readonly string[]): InstanceId[] {
   );
 }
 
-function heldIn(run: string, ids: InstanceId[], probeName = probe): NameOwner[] {
-  return ids.sort(compareInstances).flatMap((id) => probeName(run, id) ?? []);
+function heldIn(run: string, ids: readonly InstanceId[], probeName = probe): NameOwner[] {
+  return ids.toSorted(compareInstances).flatMap((id) => probeName(run, id) ?? []);
 }
 
 function probeUnlessForeign(run: string, id: InstanceId): NameOwner | undefined {

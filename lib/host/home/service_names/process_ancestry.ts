@@ -6,11 +6,10 @@ import {
   markAsSandboxed,
   markingCommand,
   markWithDescendants,
-  namesIfReadable,
   processEntry,
   sandboxMarkOf,
 } from "../../sys/mod.ts";
-import { firstInstanceOf, idsOf, instanceOfProcess, servedNames } from "./name_owners.ts";
+import { firstInstanceOf, idsIn, instanceOfProcess, servedNames } from "./name_owners.ts";
 import { dataFolderNames } from "../data_disk.ts";
 import { home } from "../home_paths.ts";
 import { isAlive } from "./name_lock.ts";
@@ -140,7 +139,7 @@ function knownNames(): string[] {
 
 /** Like `knownNames`, but without testing locks and without duplicates. */
 function listedNames(): string[] {
-  const running = idsOf(namesIfReadable(join(home(), "run"))).map(({ service }) => service);
+  const running = orElse(() => idsIn(join(home(), "run")), []).map(({ service }) => service);
   return [...new Set([...running, ...dataFolderNames().filter(isServiceName)])];
 }
 

@@ -10,6 +10,7 @@ interface Functions extends Errno {
   lseek(fd: number, offset: number, whence: number): bigint;
   fallocate(fd: number, mode: number, offset: number, length: number): number;
   fcntl(fd: number, command: number, argument: Uint8Array | number): number;
+  futimens(fd: number, times: BigInt64Array): number;
   utimensat(folder: number, path: Uint8Array, times: BigInt64Array, flags: number): number;
   syscall(number: number, fd: number, bytes: Uint8Array, count: number): number;
 }
@@ -30,6 +31,7 @@ export function fileFunctions(): Functions {
     lseek: { args: ["int", "i64", "int"], returns: "i64" },
     fallocate: { args: ["int", "int", "i64", "i64"], returns: "int" },
     fcntl: { args: ["int", "int", "ptr"], returns: "int" },
+    futimens: { args: ["int", "ptr"], returns: "int" },
     utimensat: { args: ["int", "ptr", "ptr", "int"], returns: "int" },
     syscall: { args: ["i64", "i64", "ptr", "u64"], returns: "int" },
   });

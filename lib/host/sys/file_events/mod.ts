@@ -5,7 +5,7 @@
 export { ExpiringLease } from "./expiring_lease.ts";
 export { isHole, punchHole } from "./file_holes.ts";
 export { decodeName, folderOf, joinPath, nameBytes, nameOf, systemPath } from "./file_names.ts";
-export { setFileTime } from "./file_times.ts";
+export { MILLISECOND_NS, setFileTime, setOpenFileTime } from "./file_times.ts";
 export { awaitRunningRename, folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
 export { openFolderBeneath } from "./open_beneath.ts";

@@ -1,12 +1,12 @@
 import { closeSync, constants, openSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { MINUTE, MS, orElse, SECOND } from "../../../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
-import { SharedLineage } from "../process/process_lineage.ts";
+import { PROC, SharedLineage } from "../process/process_lineage.ts";
 import { processEntry } from "../process/process_table_entry.ts";
 import { ProcessTree } from "../process/process_tree.ts";
 import { decodeName } from "./file_names.ts";
 import { fileFunctions } from "./libc_bindings.ts";
-import { NewPidRange, pidsFrom } from "./new_processes.ts";
+import { pidsFrom } from "./list_new_processes.ts";
 
 /** How long the mappings of a process are assumed to be the same while their total size is. */
 const TRUSTED_MS = 2 * SECOND;
@@ -21,7 +21,7 @@ const HEAP_AND_STACK = 5;
 /** Matches a writable shared mapping of a file in proc_pid_maps(5). */
 const MAPPING = /^\S+ .w.s \S+ (\w+):(\w+) (\d+) +(\/.*)$/gm;
 const scratch = Buffer.allocUnsafeSlow(256);
-const lineage = new SharedLineage();
+const lineage = new SharedLineage({ ...PROC, pidsFrom });
 
 /** Matches the mappings that hold no data: shared memory, and the index of a SQLite log. */
 export const SHARED_MEMORY: RegExp = /^\/(?:memfd:|SYSV|dev\/zero|dev\/shm\/[^/]*$)|-shm$/;
@@ -63,7 +63,6 @@ export class ProcessFiles implements Disposable {
   #trees = new Map<number, ProcessTree>();
   /** The number of threads and the last pid at the last search. A fork changes the pid first, and the number later. */
   #tasks: string | undefined;
-  readonly #newPids = new NewPidRange();
   #mappings: readonly Mapping[] = [];
   #reviewed = { atMs: performance.now(), pageFaults: 0 };
   #searchedAtMs = -Infinity;
@@ -144,10 +143,10 @@ export class ProcessFiles implements Disposable {
     const knowsOldProcesses = this.#tasks !== undefined && roots.every((root) => this.#trees.has(root));
     if (knowsOldProcesses && tasks === this.#tasks) return;
     this.#tasks = tasks;
-    const firstPid = this.#newPids.firstPid(Number(tasks.split(" ")[1]), nowMs);
-    const recent = knowsOldProcesses && firstPid > 0 ? pidsFrom(firstPid) : undefined;
-    this.#trees = new Map(roots.map((root) => [root, this.#trees.get(root) ?? ProcessTree.below(root, lineage)]));
-    for (const pid of this.#trees.values().flatMap((tree) => recent ? tree.descendantsAmong(recent) : tree.pids())) {
+    this.#trees = new Map(
+      roots.map((root) => [root, this.#trees.get(root) ?? ProcessTree.below(root, lineage)]),
+    );
+    for (const pid of this.#trees.values().flatMap((tree) => tree.pids())) {
       if (this.#processes.has(pid)) continue;
       this.#processes.set(pid, { pid, statm: openIfReadable(`/proc/${pid}/statm`), mappings: [] });
     }

@@ -4,7 +4,7 @@ import { systemCall } from "../ffi/system_call.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
 import { privateMemoryBytes } from "../memory/private_memory_usage.ts";
 import { PID_BITS, RLIMIT_RTTIME, type Start } from "./child_rlimit_mark.ts";
-import { CURRENT_LINEAGE, type Lineage } from "./process_lineage.ts";
+import { CURRENT_LINEAGE, type Lineage, SharedLineage } from "./process_lineage.ts";
 import { allPids } from "./process_list.ts";
 import { type ProcessEntry, processEntry } from "./process_table_entry.ts";
 
@@ -23,8 +23,9 @@ const NO_USAGE: TreeUsage = { memoryBytes: 0, cpuMs: 0 };
 const MEASURED_TREES_MAX = 256;
 /** A tree that was not measured for this long is built anew, because the pids that it knows may have been reused. */
 const UNUSED_MS_MAX = 1 * MINUTE;
-/** The trees that `descendantUsage` has seen, by their roots. A new tree reads two files for each process of the machine. */
+/** The trees that `descendantUsage` has seen, by their roots. A tree remembers the orphans that have lost its mark. */
 const measuredTrees = new Map<string, { tree: ProcessTree; usedAtMs: number }>();
+const measuredLineage = new SharedLineage();
 
 let own: ProcessTree | undefined;
 const ownTreeCpu = { lastMs: 0, totalMs: 0 };
@@ -69,14 +70,10 @@ export class ProcessTree {
 
   /** The root's pid, and those of the processes that may still be of the tree. */
   pids(): number[] {
-    const pids = this.lineage.pids();
+    const members = [...this.#judged].flatMap(([pid, isMember]) => isMember ? [pid] : []);
+    const pids = this.lineage.candidates(this.mark, [this.rootPid, ...members]);
     for (const pid of this.#judged.keys()) if (!pids.has(pid)) this.#judged.delete(pid);
-    return [this.rootPid, ...this.descendantsAmong([...pids])];
-  }
-
-  /** Returns the given pids that belong to descendants. Call `pids` now and then, which forgets ended processes. */
-  descendantsAmong(pids: readonly number[]): number[] {
-    return pids.filter((pid) => this.#isDescendant(pid));
+    return [this.rootPid, ...pids.values().filter((pid) => this.#isDescendant(pid))];
   }
 
   /**
@@ -184,7 +181,8 @@ export function descendantUsage(pid: number): TreeUsage {
   const key = `${pid} ${root.startTicks}`;
   const known = measuredTrees.get(key);
   const nowMs = performance.now();
-  const tree = known !== undefined && nowMs - known.usedAtMs < UNUSED_MS_MAX ? known.tree : new ProcessTree(root);
+  const isRecent = known !== undefined && nowMs - known.usedAtMs < UNUSED_MS_MAX;
+  const tree = isRecent ? known.tree : new ProcessTree(root, root.pid, measuredLineage);
   setBounded(measuredTrees, key, { tree, usedAtMs: nowMs }, MEASURED_TREES_MAX);
   return tree.usage();
 }

@@ -4,10 +4,10 @@ import { orElse, succeeds } from "../../../base/mod.ts";
 import { libc } from "../ffi/libc.ts";
 import { DUPLICATE_CLOSING } from "../ffi/platform_table.ts";
 import { systemCall } from "../ffi/system_call.ts";
+import { descriptorLimit } from "../process/open_files_limit.ts";
 import { cInt, PORT_AT } from "../sockets/datagram_socket_lookup.ts";
 import { INFO } from "./own_sockets.ts";
 
-const RLIMIT_NOFILE = 7;
 const STDERR = 2;
 const SHUT_RDWR = 2;
 const AF_INET = 2;
@@ -27,13 +27,6 @@ interface TimedConnection extends PeerConnection {
   readonly peerPort: number;
   /** The time since data was last sent. */
   readonly sentMsAgo: number;
-}
-
-/** This process's limit of open files. */
-export function descriptorLimit(): number {
-  const limits = new BigUint64Array(2);
-  systemCall("reading the limit of open files", "prlimit64", 0, RLIMIT_NOFILE, 0, limits);
-  return Number(limits[0]);
 }
 
 /** Whether a descriptor below `number` is free. The kernel always gives out the lowest one. */

@@ -5,4 +5,4 @@
 export { canShareListeningSockets, ListeningSocket, PLACEHOLDER_ADDRESS } from "./listening_socket.ts";
 export { HeldConnection } from "./held_connection.ts";
 export { connectionsAt, isStillOpen, ownDescriptors, type OwnSocket } from "./own_sockets.ts";
-export { descriptorLimit, isDescriptorFreeBelow, type PeerConnection, peerConnections } from "./descriptor_limit.ts";
+export { isDescriptorFreeBelow, type PeerConnection, peerConnections } from "./descriptor_limit.ts";

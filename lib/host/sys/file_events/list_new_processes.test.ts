@@ -2,7 +2,8 @@ import { expect, spyOn, test } from "bun:test";
 import { closeSync, fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NewPidRange, pidsFrom } from "./new_processes.ts";
+import { NewPidRange } from "../process/new_pid_range.ts";
+import { pidsFrom } from "./list_new_processes.ts";
 import { ProcessFiles } from "./process_files.ts";
 
 const linuxTest = test.skipIf(process.platform !== "linux");

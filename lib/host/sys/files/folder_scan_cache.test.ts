@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eachAtTime } from "../../base/testing/mod.ts";
+import { eachAtTime } from "../../../base/testing/mod.ts";
 import { FolderScanCache, SETTLED_MS } from "./folder_scan_cache.ts";
 
 const NOW = Date.UTC(2026, 10, 21);

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { SECOND } from "../../base/mod.ts";
+import { SECOND } from "../../../base/mod.ts";
 
 /**
  * Nothing is cached for this long after a directory has changed. Timestamps have a granularity of up to two seconds, so
