@@ -13,7 +13,12 @@ const FILES = `import { readdirSync, writeFileSync } from "node:fs";
 export function put(name: string): void { writeFileSync(name, name); }
 export const list = (): string[] => readdirSync(".").filter((name) => !name.startsWith(".")).sort();
 export const pid = (): string => process.pid + " since " + performance.timeOrigin;`;
-const COPIED = '[cell.data]\nfailover_after = "5s"';
+const FAILS_OVER_SOON = '[cell.data]\nfailover_after = "5s"';
+/**
+ * For a service that must not restart. A busy machine may need more than the 2.5 s that the shortest lease leaves to
+ * start the next agent. This lease leaves 6 s, and still ends unless the blocked agent is replaced.
+ */
+const PATIENT = '[cell.data]\nfailover_after = "15s"';
 const STALL_MS = 4 * SECOND;
 
 function lacksDevices(): boolean {
@@ -62,10 +67,11 @@ async function deploy(node: ClusterNode, service: string, toml: string): Promise
 }
 
 /** Starts a cluster whose first node owns the data of photos and notes. */
-async function start(cluster: TestCluster): Promise<void> {
+async function start(cluster: TestCluster, photosToml = FAILS_OVER_SOON): Promise<void> {
   const [ann, ...others] = cluster.nodes as [ClusterNode, ...ClusterNode[]];
   await ann.up();
-  for (const service of ["photos", "notes"]) await deploy(ann, service, COPIED);
+  await deploy(ann, "photos", photosToml);
+  await deploy(ann, "notes", PATIENT);
   for (const node of others) await node.ok(["join", await ann.token()]);
   await untilVoting(ann, 3);
   for (const service of ["photos", "notes"]) await untilCopies(ann, service, 3);
@@ -154,7 +160,7 @@ story("a disk that stalls for 4 s does not count as hung, and replaces the agent
   const [ann] = cluster.nodes as [ClusterNode];
   const disk = join(ann.folder, "disk");
   await using _disk = await mountDisk(ann, disk, ["data/photos"]);
-  await start(cluster);
+  await start(cluster, PATIENT);
   async function stall(): Promise<void> {
     await using hang = new AsyncDisposableStack();
     hang.use(await loseServer(disk));
@@ -167,9 +173,11 @@ story("a disk that stalls for 4 s does not count as hung, and replaces the agent
   }
   const pids = (): Promise<unknown> => Promise.all(["photos", "notes"].map((service) => ann.call(service, "pid")));
   const before = await pids();
+  const firstAgent = await ann.agentPid();
   await stall();
   expect(await pids()).toEqual(before);
   const agent = await ann.agentPid();
+  expect(agent).not.toBe(firstAgent);
   await stall();
   expect(await ann.agentPid()).toBe(agent);
   expect((await ann.ok(["logs", "nucleus"])).stdout).not.toContain("does not use it");

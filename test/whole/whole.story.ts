@@ -2,6 +2,9 @@
  * One cluster with default settings goes from the newest release through an upgrade, a teammate's deploys and power cuts to
  * a fire. curl, dig, psql and a payment provider outside of the cluster judge it. Each test goes on from the one before.
  *
+ * Beside other stories, its machines get too little processor time to finish.
+ *
+ * @exclusive
  * @not in CI
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";

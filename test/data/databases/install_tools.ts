@@ -1,5 +1,5 @@
 /**
- * Unpacks Debian's Redis and MariaDB, builds a server around bbolt, and downloads Django. It installs no system package.
+ * Unpacks Debian's Redis, MariaDB and etcd, builds a server around bbolt, and downloads Django. It installs no system package.
  *
  * @takes 60 seconds
  */
@@ -8,7 +8,14 @@ import { join } from "node:path";
 import { installTool, run, unpackDebianPackages } from "../../harness/install_tool.ts";
 import { TOOLS } from "./tools.ts";
 
-const SERVERS = ["redis-server", "redis-tools", "mariadb-server-core", "mariadb-client-core"];
+const SERVERS = [
+  "redis-server",
+  "redis-tools",
+  "mariadb-server-core",
+  "mariadb-client-core",
+  "etcd-server",
+  "etcd-client",
+];
 const DJANGO = ["python3-django", "python3-asgiref", "python3-sqlparse", "python3-psycopg2"];
 const BOLT = "go.etcd.io/bbolt@v1.5.1";
 const BOLT_SERVER = readFileSync(join(import.meta.dir, "programs/bolt_server.go"), "utf8");

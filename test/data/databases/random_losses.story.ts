@@ -1,5 +1,5 @@
 /**
- * Four databases lose their owner at random moments, and go on from the copy. The filter, the capture and the follower's
+ * Five databases lose their owner at random moments, and go on from the copy. The filter, the capture and the follower's
  * journal are the product's. The network and the store are left out, so that a loss waits for no lease. Answers wait
  * only as with `trust_fsync`, so the databases also pass without that key. In a soak, PostgreSQL also runs without the filter.
  *
@@ -9,6 +9,7 @@ import { describe, expect, test } from "bun:test";
 import { inSoak, IS_SOAK, propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
 import { cannotLoseOwners, loseOwners, LOSSES_MIN } from "./losses.ts";
 import { bbolt } from "./programs/bolt.ts";
+import { etcd } from "./programs/etcd.ts";
 import { mariadb } from "./programs/mariadb.ts";
 import { postgres, postgresWithDsync } from "./programs/postgres.ts";
 import { redis } from "./programs/redis.ts";
@@ -27,6 +28,7 @@ describe.skipIf(cannotLoseOwners() || lacksDatabases())("random losses", () => {
       redis,
       mariadb,
       bbolt,
+      etcd,
       ...IS_SOAK && { postgresWithDsyncAtFullGate, postgresUnfiltered },
     }),
   )(

@@ -4,7 +4,7 @@ import { lacksTools, skipsWithout } from "../../../lib/base/testing/missing_tool
 
 const CACHE = join(import.meta.dir, "../../../node_modules/.cache/cell-databases");
 
-/** The folders that `install_tools.ts` fills. `debian` has the unpacked packages of Redis and MariaDB. */
+/** The folders that `install_tools.ts` fills. `debian` has the unpacked packages of Redis, MariaDB and etcd. */
 export const TOOLS = {
   debian: join(CACHE, "debian"),
   bolt: join(CACHE, "bolt"),

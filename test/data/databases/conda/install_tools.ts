@@ -1,5 +1,5 @@
 /**
- * Installs PostgreSQL, MySQL, Valkey, MongoDB and etcd from conda-forge, and a client of MongoDB from npm.
+ * Installs PostgreSQL, MySQL, Valkey and MongoDB from conda-forge, and a client of MongoDB from npm.
  *
  * @takes 90 seconds
  */

@@ -7,7 +7,6 @@ import { describe, test } from "bun:test";
 import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../../../lib/base/testing/mod.ts";
 import { cannotLoseOwners, loseOwners } from "../losses.ts";
 import { postgresIn } from "../programs/postgres.ts";
-import { etcd } from "./etcd.ts";
 import { mongodb } from "./mongodb.ts";
 import { mysql } from "./mysql.ts";
 import { lacksCondaDatabases, programsOf } from "./tools.ts";
@@ -18,7 +17,7 @@ const SEED = propertySeeds().at(-1)!;
 const postgres18 = postgresIn(() => programsOf("postgres18"));
 
 describe.skipIf(cannotLoseOwners() || lacksCondaDatabases())("random losses", () => {
-  test.each(Object.entries({ postgres18, mysql, valkey, mongodb, etcd }))(
+  test.each(Object.entries({ postgres18, mysql, valkey, mongodb }))(
     "%s keeps every acknowledged write",
     async (name, database) => {
       console.log(`${name}: ${await loseOwners(database, LOSSES, SEED)}`);

@@ -10,7 +10,6 @@ export const CONDA_PACKAGES = {
   mysql: "mysql-server=8.4",
   valkey: "valkey-server=9",
   mongodb: "mongodb=8",
-  etcd: "etcd=3.4",
 } as const;
 
 /** The folder that `install_tools.ts` fills with a package, or with npm's client of MongoDB. */

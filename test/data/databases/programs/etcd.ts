@@ -1,9 +1,10 @@
 import { expect } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Database } from "../programs/database.ts";
-import { programsOf } from "./tools.ts";
+import { TOOLS } from "../tools.ts";
+import type { Database } from "./database.ts";
 
+const PROGRAMS = `${TOOLS.debian}/usr/bin`;
 const OPTIONS = "--data-dir db --snapshot-count 20 --max-snapshots 2 --heartbeat-interval 20 --election-timeout 100 " +
   "--listen-peer-urls http://127.0.0.1:0";
 
@@ -12,10 +13,13 @@ interface Answer {
   readonly kvs?: readonly { readonly value: string; readonly version: string }[];
 }
 
-/** One member of etcd that takes a snapshot every 20 writes. The version of the key `sum` counts the transactions. */
+/**
+ * One member of etcd that takes a snapshot every 20 writes. The version of the key `sum` counts the transactions.
+ * It needs 3.4.21 or later: an older single member answers before it has synced its log (etcd-io/etcd#14370).
+ */
 export const etcd: Database = {
   command: (port) => [
-    `${programsOf("etcd")}/etcd`,
+    `${PROGRAMS}/etcd`,
     ...OPTIONS.split(" "),
     ...["listen", "advertise"].map((kind) => `--${kind}-client-urls=http://127.0.0.1:${port}`),
   ],
@@ -33,7 +37,11 @@ export const etcd: Database = {
     return {
       add: (id) => ask("kv/txn", { success: [put(`id/${id}`, String(id)), put("sum", "x".repeat(1000))] }),
       chores: [
-        () => ask("maintenance/defragment", {}),
+        async () => {
+          // Each defragmentation lets only one waiting write pass, so several in a row would time the others out.
+          await ask("kv/txn", { success: [put("chore", "")] });
+          await ask("maintenance/defragment", {});
+        },
         async () => {
           const { header } = await ask("kv/txn", { success: [put("chore", "")] });
           await ask("kv/compaction", { revision: header.revision, physical: true });
@@ -42,7 +50,7 @@ export const etcd: Database = {
       async read(folder) {
         // `snapshot status` runs bbolt's check of all pages.
         const snapshot = join(folder, "../snapshot");
-        const etcdctl = `${programsOf("etcd")}/etcdctl`;
+        const etcdctl = `${PROGRAMS}/etcdctl`;
         await Bun.$`${etcdctl} --endpoints ${url} snapshot save ${snapshot}`.quiet();
         expect(await Bun.$`${etcdctl} snapshot status ${snapshot}`.text()).not.toBe("");
         rmSync(snapshot);
