@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { NodeStatus, OwnedDataStatus } from "../../../lib/service/agent_api/mod.ts";
 import { Wan, whyNoWan } from "../../../test/harness/mod.ts";
-import { type CaseContext, ClusterHome, LoadClient } from "../../harness/mod.ts";
+import { type AgentHome, type CaseContext, ClusterHome, LoadClient } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 
 export const NORMAL = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;";
@@ -87,7 +87,7 @@ export class DataCluster {
 
 /** Starts a program of `load/` on a node, and waits for its first answer. */
 export async function startCaller(
-  home: ClusterHome,
+  home: AgentHome,
   target: string,
   file = "cell_client.ts",
   ...args: string[]

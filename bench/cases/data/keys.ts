@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { holdsWithin, MIB, MINUTE, SECOND, sum } from "../../../lib/base/mod.ts";
+import { counted, holdsWithin, MIB, MINUTE, SECOND, sum } from "../../../lib/base/mod.ts";
 import { killHomeProcesses } from "../../../test/harness/mod.ts";
-import { type Case, compare, type LoadClient, type Measurement, takeTurns } from "../../harness/mod.ts";
+import { AgentHome, type Case, compare, type LoadClient, type Measurement, takeTurns } from "../../harness/mod.ts";
 import { readCosts } from "../read_process_costs.ts";
 import { DataCluster, NORMAL, rowsSource, startCaller } from "./data_cluster.ts";
 import { plantKeys } from "./planted_files.ts";
@@ -11,6 +11,7 @@ import { startWorkerd } from "./workerd.ts";
 
 const CALLERS = 64;
 const ROUNDS = { warmUps: 1, rounds: 5 };
+const SUSTAINED_ROUNDS = { warmUps: 6, rounds: 9 };
 const ROUND_MS = 2 * SECOND;
 const READ_MS_MAX = 10 * MINUTE;
 
@@ -29,27 +30,26 @@ const writes: Case = {
   needsBinary: true,
   async measure(context) {
     const keys = 10_000;
-    const [single, cluster] = [await DataCluster.start(context, 1), await DataCluster.start(context, 3)];
-    const alone = await keyedCaller(single, keys);
-    const copied = await keyedCaller(cluster, keys);
-    const port = await startWorkerd(context, keys);
-    // workerd closes idle connections, so each round has a new client.
-    const workerd = (): Promise<LoadClient> => startCaller(single.homes[0]!, port, "http_client.ts");
-    context.progress("creating the databases");
-    await Promise.all([alone, copied, await workerd()].map((client) => touchKeys(client, keys)));
-    const got = await takeTurns(ROUNDS, {
-      alone: () => alone.callsPerSecond(CALLERS, ROUND_MS),
-      copied: () => copied.callsPerSecond(CALLERS, ROUND_MS),
-      workerd: async () => await (await workerd()).callsPerSecond(CALLERS, ROUND_MS),
-    });
+    const ratesOn = async (nodes: number): Promise<number[]> => {
+      context.progress(`Cell on ${counted(nodes, "node")}`);
+      const cluster = await DataCluster.start(context, nodes);
+      const rates = await sustainedRates(await keyedCaller(cluster, keys), keys);
+      await Promise.all(cluster.homes.map(({ home }) => killHomeProcesses(home)));
+      return rates;
+    };
+    const alone = await ratesOn(1);
+    const copied = await ratesOn(3);
+    context.progress("workerd");
+    const caller = await startCaller(await AgentHome.up(context), await startWorkerd(context, keys), "http_client.ts");
+    const workerd = await sustainedRates(caller, keys);
     const about = { unit: "writes/s", reference: "Durable Objects" };
     return [
-      compare({ ours: got.alone, reference: got.workerd }, {
+      compare({ ours: alone, reference: workerd }, {
         ...about,
         metric: "10,000 keys, one node",
         target: { ratioMin: 2 },
       }),
-      compare({ ours: got.copied, reference: got.workerd }, { ...about, metric: "10,000 keys, three copies" }),
+      compare({ ours: copied, reference: workerd }, { ...about, metric: "10,000 keys, three copies" }),
     ];
   },
 };
@@ -132,7 +132,16 @@ async function keyedCaller(cluster: DataCluster, keys: number): Promise<LoadClie
   return await startCaller(await cluster.deploy("rows", KEYED_SOURCE), "rows", "keyed_client.ts", String(keys));
 }
 
-/** Makes three calls for each key, after which 95 % of the keys have a database. */
+/**
+ * Creates the keys, and measures without a pause. The sides cannot take turns here: workerd closes an object 10 s after
+ * its use, so that work would fall into the turns of the others.
+ */
+async function sustainedRates(client: LoadClient, keys: number): Promise<number[]> {
+  await touchKeys(client, keys);
+  return (await takeTurns(SUSTAINED_ROUNDS, { rates: () => client.callsPerSecond(CALLERS, ROUND_MS) })).rates;
+}
+
+/** Makes at least as many calls as there are keys, after which each key has a database. */
 async function touchKeys(client: LoadClient, keys: number): Promise<void> {
-  for (let calls = 0; calls < 3 * keys;) calls += await client.callsPerSecond(CALLERS, SECOND);
+  for (let calls = 0; calls < keys;) calls += await client.callsPerSecond(CALLERS, SECOND);
 }

@@ -13,9 +13,13 @@ export class Rows extends DurableObject {
   }
 }
 
+let calls = 0;
+
+/** Calls each object once, and then one at random. */
 export default {
   async fetch(request, { ROWS, OBJECTS }) {
     const { name } = await request.json();
-    return Response.json(await ROWS.getByName(String(Math.floor(Math.random() * OBJECTS))).greet(name));
+    const key = calls < OBJECTS ? calls++ : Math.floor(Math.random() * OBJECTS);
+    return Response.json(await ROWS.getByName(String(key)).greet(name));
   },
 };
