@@ -249,15 +249,15 @@ export function homeIdentity(path: string = home()): FolderIdentity {
   }
 }
 
-/** The path of the home, if the home was moved or removed while this process used it. */
-let abandoned: string | undefined;
+/** The home in which this process serves a name, and whether its last check found it moved or removed. */
+let served: { readonly path: string; readonly isAway: boolean } | undefined;
 
 /**
- * Records whether the home has been moved or removed. While it is gone, this process creates nothing at its path, which
- * another home may now occupy.
+ * Records that this process serves a name in the home. From then on it never creates the home, which would bring a removed
+ * one back. While the home `isAway`, it creates nothing at that path, which another home may now occupy.
  */
-export function abandonHome(isAway: boolean): void {
-  abandoned = isAway ? home() : undefined;
+export function noteServedHome(isAway: boolean): void {
+  served = { path: home(), isAway };
 }
 
 /** Like `runDirectory`, but creates nothing: returns undefined if `run/` is missing. */
@@ -269,10 +269,10 @@ export function existingRunDirectory(homePath: string = home()): string | undefi
 
 function innerDirectory(name: string): string {
   const path = join(home(), name);
-  if (home() === abandoned) {
+  if (home() !== served?.path) ensure(home(), HOME_FORBIDDEN_BITS);
+  else if (served.isAway || inspect(home(), HOME_FORBIDDEN_BITS) === "missing") {
     throw new CellError("FAILED_PRECONDITION", `using ${path}: the home of this process was removed or moved`);
   }
-  ensure(home(), HOME_FORBIDDEN_BITS);
   if (hungDiskAt(path) === undefined) ensure(path, INNER_FORBIDDEN_BITS);
   return path;
 }

@@ -116,6 +116,12 @@ test("a home that was removed is given up at once, and nothing is made in its pl
   expect(existsSync(home())).toBe(false);
 });
 
+test("a home that was removed is not made again before the next check", () => {
+  rmSync(home(), { recursive: true });
+  expect(() => cacheDirectory()).toThrow("was removed or moved");
+  expect(existsSync(home())).toBe(false);
+});
+
 test("a home that was moved is waited for, and given up when it stays away or another one lies there", async () => {
   const aside = `${home()}.aside`;
   renameSync(home(), aside);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { CellError, SECOND, toCellError } from "../../../base/mod.ts";
 import type { Claim, ClaimState } from "./held_claim.ts";
-import { abandonHome, home } from "../home_paths.ts";
+import { home, noteServedHome } from "../home_paths.ts";
 
 /** The interval at which a service checks that it still holds the lock on its name. A check takes microseconds. */
 const CHECK_MS = 5 * SECOND;
@@ -60,6 +60,7 @@ export class ClaimMonitor {
   #isClosed = false;
 
   constructor(private readonly options: ClaimMonitorOptions) {
+    noteServedHome(false);
     this.#checkIn(CHECK_MS);
   }
 
@@ -105,7 +106,7 @@ export class ClaimMonitor {
     const found = this.options.claim.state();
     const isThere = found === "held" || found === "removed";
     const state = isThere && !this.options.needs.every((path) => existsSync(path)) ? "moved" : found;
-    abandonHome(isHomeAway(state));
+    noteServedHome(isHomeAway(state));
     return state;
   }
 
