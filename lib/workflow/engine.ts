@@ -2,6 +2,7 @@ import { answerWithin, CellError, HOUR, jsonText, Notifier, SECOND, succeeds, to
 import { KEY_LENGTH_MAX, type RunState } from "../schema/mod.ts";
 import { type Ending, Execution, type ExecutionHost, type WorkflowDefinition } from "./execution.ts";
 import { Journal, type JournalOptions } from "./journal.ts";
+import { PausedExecutions } from "./paused_executions.ts";
 import { type RunRow, RunTable } from "./run_table.ts";
 import { decodeError, decodeValue, encodeError, encodeValue } from "./values.ts";
 
@@ -38,6 +39,7 @@ export class Engine implements ExecutionHost {
   readonly setTimer: Clock;
   /** By the id of the run. */
   readonly #executions = new Map<number, Execution>();
+  readonly #paused = new PausedExecutions();
   /** The callers of `result`, by the id of the run. */
   readonly #watchers = new Map<number, Notifier>();
   readonly #executionEnded = new Notifier();
@@ -121,6 +123,7 @@ export class Engine implements ExecutionHost {
   cancel(id: number): void {
     this.table.end(id, "cancelled", null, Date.now());
     this.#executions.get(id)?.stop();
+    this.#paused.take(id);
     this.#watchers.get(id)?.notify();
   }
 
@@ -177,10 +180,15 @@ export class Engine implements ExecutionHost {
     return this.options.otherWrites();
   }
 
-  onEnd({ run }: Execution, ending: Ending): void {
+  onEnd(execution: Execution, ending: Ending): void {
+    const { run } = execution;
     this.#executions.delete(run.id);
     // `#onRollback` handles a failure.
-    if (this.#phase !== "closed") succeeds(() => this.#record(run, ending));
+    const isRecorded = this.#phase !== "closed" && succeeds(() => this.#record(run, ending));
+    if (isRecorded && ending.kind === "waiting") {
+      this.#paused.offer(execution, Date.now());
+      this.scanAt(this.#paused.expiresAtMs);
+    }
     this.#watchers.get(run.id)?.notify();
     this.#executionEnded.notify();
     if (this.#hasBacklog && ending.kind !== "stopped") this.scanAt(Date.now());
@@ -191,6 +199,7 @@ export class Engine implements ExecutionHost {
     const run = this.#phase === "closed" ? undefined : this.table.byId(id);
     if (run?.state !== "waiting" || run.pauses !== pauses || this.#executions.has(id)) return false;
     if (!succeeds(() => this.table.wake(id, Date.now()))) return false;
+    this.#paused.take(id);
     this.#executions.set(id, execution);
     return true;
   }
@@ -221,7 +230,8 @@ export class Engine implements ExecutionHost {
       this.#hasBacklog = false;
       for (const id of due) if (!this.#executions.has(id)) this.#executeDue(id, nowMs);
       if (nowMs >= this.#expiresAtMs && !this.table.expire(nowMs)) this.#expiresAtMs = nowMs + EXPIRY_INTERVAL_MS;
-      this.scanAt(Math.min(this.table.nextDueAtMs(nowMs) ?? Infinity, this.#expiresAtMs));
+      this.#paused.expire(nowMs);
+      this.scanAt(Math.min(this.table.nextDueAtMs(nowMs) ?? Infinity, this.#expiresAtMs, this.#paused.expiresAtMs));
     } catch (error) {
       this.options.log(`error: the runs cannot go on for now: ${toCellError(error).message}`);
       this.scanAt(nowMs + REST_MS);
@@ -248,6 +258,11 @@ export class Engine implements ExecutionHost {
       this.#record(run, { kind: "failed", thrown: new CellError("FAILED_PRECONDITION", message) });
       return this.scanAt(Date.now());
     }
+    const paused = this.#paused.take(run.id);
+    if (paused?.isPausedAt(run.pauses)) {
+      this.#executions.set(run.id, paused);
+      return this.options.detach(() => paused.goOn());
+    }
     const execution = new Execution(run, isNew ? [] : this.table.stepsOf(run.id), workflow, this);
     this.#executions.set(run.id, execution);
     this.options.detach(() => execution.begin());
@@ -256,6 +271,7 @@ export class Engine implements ExecutionHost {
   /** The executions may have acted on writes that are gone, so each run starts again from what the journal has. */
   #onRollback(error: CellError): void {
     this.options.log(`error: ${error.message}`);
+    this.#paused.clear();
     for (const execution of this.#executions.values()) execution.stop();
     for (const watchers of this.#watchers.values()) watchers.notify();
     this.scanAt(Date.now() + REST_MS);

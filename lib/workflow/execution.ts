@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { CellError, durationMsOf, jsonText, MinHeap } from "../base/mod.ts";
+import { CellError, durationMsOf, jsonText, MinHeap, sum } from "../base/mod.ts";
 import { isTransient } from "../rpc/mod.ts";
 import { ONE_WAIT_ADVICE, retryDelayMs, STEP_NAME_LENGTH_MAX, type WorkflowShape } from "../schema/mod.ts";
 import { attempt, onceOf, type StepFunction } from "./attempt.ts";
@@ -65,8 +65,8 @@ interface Ready {
 }
 
 /**
- * One call of a workflow's function. A promise that the function awaits never settles once the execution has ended, so
- * no `catch` or `finally` runs for a pause, and the garbage collector frees the rest.
+ * One call of a workflow's function. A promise that the function awaits does not settle for a pause or a stop, so no
+ * `catch` or `finally` runs, and the garbage collector frees the rest.
  */
 export class Execution {
   readonly #steps: Map<string, StepRow>;
@@ -82,6 +82,7 @@ export class Execution {
   /** The latest of `StepRow.begun` and `StepRow.ended`. */
   #position: number;
   #pauses: number;
+  #outcomesLength: number;
   /** Set once it is decided. The execution ends when the attempts under way have. */
   #ending: Ending | undefined;
   #phase: "active" | "paused" | "over" = "active";
@@ -97,7 +98,17 @@ export class Execution {
     this.#steps = new Map(steps.map((step) => [step.name, step]));
     this.#position = steps.reduce((latest, { begun, ended }) => Math.max(latest, ended ?? begun), 0);
     this.#pauses = run.pauses;
+    this.#outcomesLength = sum(steps.map(({ outcome }) => outcome?.length ?? 0));
     this.#waiting = new WaitingSteps((name) => host.table.firstSignal(run.key, name));
+  }
+
+  get stepCount(): number {
+    return this.#steps.size;
+  }
+
+  /** The number of characters in the stored outcomes. */
+  get outcomesLength(): number {
+    return this.#outcomesLength;
   }
 
   /** Calls the function, unless its release lacks a step that the run has stored. */
@@ -170,6 +181,17 @@ export class Execution {
 
   /** Makes the waiting steps look again, because a signal has come or a time has passed. */
   poke(): void {
+    this.#scheduleTurn();
+  }
+
+  /** Whether the execution is in the run's pause of this number, and so knows all that the journal has of the run. */
+  isPausedAt(pauses: number): boolean {
+    return this.#phase === "paused" && this.#pauses === pauses;
+  }
+
+  /** Ends the pause, in place of a replay. */
+  goOn(): void {
+    this.#phase = "active";
     this.#scheduleTurn();
   }
 
@@ -307,6 +329,7 @@ export class Execution {
   }
 
   #endStep(step: StepRow, state: "done" | "failed", outcome: string): void {
+    this.#outcomesLength += outcome.length;
     this.#store(step, { state, outcome, ended: ++this.#position, endedAtMs: Date.now() });
   }
 

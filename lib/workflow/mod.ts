@@ -21,13 +21,14 @@
  * - A mistake in the program, such as a repeated name, fails the run without a throw. A `catch` would take it for a
  *   failed step, and refund an order that was shipped.
  *
- *     engine.ts         starts runs, keeps signals, and decides which runs execute
- *     execution.ts      one execution: replays steps, and runs those that are new
- *     waiting_steps.ts  the order in which its sleeps and waits end
- *     attempt.ts        one attempt of a step, with its timeout
- *     journal.ts        the file's format and its transactions; `run_table.ts` has the engine's queries
- *     operator.ts       lists, retries and cancels runs for `requests.ts`
- *     misfits.ts        compares what runs have stored with another release
+ *     engine.ts             starts runs, keeps signals, and decides which runs execute
+ *     execution.ts          one execution: replays steps, and runs those that are new
+ *     waiting_steps.ts      the order in which its sleeps and waits end
+ *     paused_executions.ts  spares a long run the replay after a short wait
+ *     attempt.ts            one attempt of a step, with its timeout
+ *     journal.ts            the file's format and its transactions; `run_table.ts` has the engine's queries
+ *     operator.ts           lists, retries and cancels runs for `requests.ts`
+ *     misfits.ts            compares what runs have stored with another release
  *
  * **Turned down.** Replay by position, as Temporal does it: every edit would break the waiting runs. A delayed event for
  * each timer: the agent would hold a second copy of every waiting run. The wire's codecs for results: they need a type,
