@@ -8,6 +8,8 @@ import { POLL_FAILED, POLL_HUNG_UP, POLL_READABLE, POLL_WRITABLE } from "../ffi/
 const ASKED_AT = 4;
 const FOUND_AT = 6;
 const POLLFD_BYTES = 8;
+/** The maximum number of retries after a signal, which fails even a `poll` that does not wait. */
+const INTERRUPTIONS_MAX = 8;
 
 /**
  * Whether the other end of a pipe or socket is closed, tested without writing to it. False for files, and if the kernel
@@ -35,7 +37,10 @@ export function readableAmong(fds: readonly number[]): number[] {
     question.setInt32(index * POLLFD_BYTES, fd, true);
     question.setInt16(index * POLLFD_BYTES + ASKED_AT, POLL_READABLE, true);
   });
-  const count = fds.length === 0 ? 0 : libc().poll(new Uint8Array(question.buffer), fds.length, 0);
+  let count = fds.length === 0 ? 0 : -1;
+  for (let interruptions = 0; count < 0 && interruptions <= INTERRUPTIONS_MAX; interruptions++) {
+    count = libc().poll(new Uint8Array(question.buffer), fds.length, 0);
+  }
   if (count === 0) return [];
   return [...fds.keys()].filter((index) => count < 0 || question.getInt16(index * POLLFD_BYTES + FOUND_AT, true) !== 0);
 }
