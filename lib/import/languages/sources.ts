@@ -3,7 +3,7 @@ import { CellError, tolerating } from "../../base/mod.ts";
 import type { ProjectFolder, Todo } from "../proposal/mod.ts";
 
 /** A search ends after this many files and folders. The code that starts a project lies near its top. */
-const PATHS_MAX = 5000;
+export const PATHS_MAX = 5000;
 /** Longer lines are minified code or data. */
 const LINE_LENGTH_MAX = 500;
 const SKIPPED_NAME =
@@ -37,6 +37,16 @@ export function readSources(project: ProjectFolder, names: RegExp, root?: string
   return paths.getOrInsertComputed(root, () => pathsBelow(project, root))
     .filter((path) => names.test(path))
     .map((path) => sources.getOrInsertComputed(path, () => readSource(project, path)));
+}
+
+/** Tells the user if a search of `readSources` has reached its limit. Call it after all searches. */
+export function unreadSourceTodos(project: ProjectFolder): Todo[] {
+  if (!searches.get(project)?.paths.values().some(({ length }) => length >= PATHS_MAX)) return [];
+  return [{
+    text: `The import has read only the topmost ${PATHS_MAX.toLocaleString("en-US")} files and folders. ` +
+      "Check whether the code below them needs a variable, a database or a folder that it writes.",
+    isEssential: false,
+  }];
 }
 
 function pathsBelow(project: ProjectFolder, root: string | undefined): string[] {
