@@ -5,6 +5,11 @@ import { mayAgentRest, RestPolicy } from "./rest_policy.ts";
 const CASES: [what: string, phases: [seconds: number, cpuMsPerSecond: number][], steps: string][] = [
   ["an idle process rests ever less often", [[910, 10]], "rest@10 rest@30 rest@70 rest@150 rest@310 rest@610 rest@910"],
   ["a busy second ends a rest for a whole window", [[14, 10], [1, 300], [20, 10]], "rest@10 work@15 rest@35"],
+  [
+    "a burst that leaves its window idle delays no rest",
+    [[49, 10], [1, 300], [20, 10]],
+    "rest@10 rest@30 work@50 rest@70",
+  ],
   ["a garbage collection does not end a rest", [[14, 10], [1, 150], [15, 10]], "rest@10 rest@30"],
   ["a fifth of a core ends a long rest early", [[80, 10], [8, 200]], "rest@10 rest@30 rest@70 work@85"],
   ["moderate load ends a rest after a window", [[10, 10], [40, 80]], "rest@10 work@30 work@50"],

@@ -48,8 +48,10 @@ export class RestPolicy {
     if (sample.atMs - last.atMs < SECOND / 2) return undefined;
     const isBusy = shareSince(last) >= BUSY_SHARE || sample.cpuMs - oldest.cpuMs >= RECENT_CPU_MS_MAX;
     this.#recent = isBusy ? [sample] : [...this.#recent, sample].filter(({ atMs }) => sample.atMs - atMs < RECENT_MS);
+    const isIdle = shareSince(this.#windowStart) < IDLE_SHARE;
+    // The periodic jobs of many services come in bursts. If each began a new window, the agent would never rest.
+    if (isBusy && isIdle) return "work";
     if (!isBusy && sample.atMs - this.#windowStart.atMs < this.#windowMs) return undefined;
-    const isIdle = !isBusy && shareSince(this.#windowStart) < IDLE_SHARE;
     this.#windowStart = sample;
     if (isIdle) this.#windowMs = Math.min(2 * this.#windowMs, WINDOW_MS_MAX);
     return isIdle ? "rest" : "work";
