@@ -3,7 +3,7 @@
  *
  * **A run is its journal.** The engine stores a run's arguments, and the outcome of each step under the step's name. To
  * go on, it calls the function from its beginning, and answers each stored step from the journal. One such call is an
- * *execution*. It ends when the function does, or when all that it awaits is a time or a signal. A waiting run is then
+ * *execution*. It ends when the function does, or when all that it awaits is a time or a signal. A waiting run is soon
  * only rows, and its next time is an entry of an index.
  *
  * **The journal is one SQLite file in the data folder**, so `[cell.data]` gives it one owner, copies, failover and

@@ -149,6 +149,22 @@ test.each([false, true])("a run goes on without a stored step only if that was a
   expect(await service.result("a")).toBe(1);
 });
 
+test("a step that ends after its removal was accepted stays accepted", async () => {
+  const [begun, charged] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
+  const charge = (): Promise<string> => (begun.resolve(), charged.promise);
+  service = new TestService(() => step("charge", charge).then(() => wait("confirmed")), { shape: shapeOf(OLD) });
+  await service.start("a");
+  await begun.promise;
+  const { charge: _removed, ...others } = OLD;
+  await service.operator.runMisfits({ order: shapeOf(others) }, true);
+  charged.resolve("paid");
+  await service.advance(0);
+  service.restart({ shape: shapeOf(others), fn: () => wait("confirmed") });
+  await service.send("a", "confirmed");
+  await service.advance(0);
+  expect(await service.state("a")).toBe("done");
+});
+
 test("lists and summaries read no arguments or results, and only the latest step of a run", async () => {
   const large = "x".repeat(10_000);
   service = new TestService(async (id: string) => {

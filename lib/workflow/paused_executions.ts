@@ -34,7 +34,8 @@ export class PausedExecutions {
   offer(execution: Execution, nowMs: number): void {
     const { run, stepCount, outcomesLength } = execution;
     if (stepCount < KEPT_STEPS_MIN || this.#bytes >= KEPT_BYTES_MAX) return;
-    const bytes = stepCount * STEP_BYTES + outcomesLength;
+    // The function holds a decoded copy of its arguments and results.
+    const bytes = stepCount * STEP_BYTES + 2 * (run.args.length + outcomesLength);
     this.#kept.set(run.id, { execution, bytes, untilMs: nowMs + KEPT_MS });
     this.#bytes += bytes;
   }

@@ -3,6 +3,12 @@ import type { RunState } from "../schema/mod.ts";
 import type { Journal } from "./journal.ts";
 import type { StepView } from "./requests.ts";
 
+/** It keeps a stored `pattern`, which a forced deploy may have cleared since the execution read it. */
+const PUT_STEP = `
+  INSERT INTO steps VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)
+  ON CONFLICT DO UPDATE SET state = ?3, attempts = ?5, crashes = ?6, begun = ?7, ended = ?8, startedAtMs = ?9,
+    dueAtMs = ?10, endedAtMs = ?11, outcome = ?12`;
+
 /** How long a done or cancelled run is kept, and a signal whose key has no other run. A failed run stays. */
 export const RETENTION_MS: number = 30 * DAY;
 /** The maximum number of signals of one name that a key keeps. */
@@ -106,7 +112,7 @@ export class RunTable {
   putStep(run: number, step: StepRow): void {
     const { name, state, pattern, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome } = step;
     const values = [name, state, pattern, attempts, crashes, begun, ended, startedAtMs, dueAtMs, endedAtMs, outcome];
-    this.journal.write("INSERT OR REPLACE INTO steps VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", run, ...values);
+    this.journal.write(PUT_STEP, run, ...values);
   }
 
   /** Marks a failed step as one that a retry of its run repeats. */
