@@ -33,6 +33,7 @@ export class RestPolicy {
   #recent: CpuSample[];
   #windowStart: CpuSample;
   #windowMs = WINDOW_MS_MIN;
+  #busyAtMs = -Infinity;
 
   constructor(first: CpuSample) {
     this.#recent = [first];
@@ -49,9 +50,11 @@ export class RestPolicy {
     const isBusy = shareSince(last) >= BUSY_SHARE || sample.cpuMs - oldest.cpuMs >= RECENT_CPU_MS_MAX;
     this.#recent = isBusy ? [sample] : [...this.#recent, sample].filter(({ atMs }) => sample.atMs - atMs < RECENT_MS);
     const isIdle = shareSince(this.#windowStart) < IDLE_SHARE;
+    if (isBusy) this.#busyAtMs = sample.atMs;
     // The periodic jobs of many services come in bursts. If each began a new window, the agent would never rest.
     if (isBusy && isIdle) return "work";
-    if (!isBusy && sample.atMs - this.#windowStart.atMs < this.#windowMs) return undefined;
+    const isDue = sample.atMs >= Math.max(this.#windowStart.atMs + this.#windowMs, this.#busyAtMs + RECENT_MS);
+    if (!isBusy && !isDue) return undefined;
     this.#windowStart = sample;
     if (isIdle) this.#windowMs = Math.min(2 * this.#windowMs, WINDOW_MS_MAX);
     return isIdle ? "rest" : "work";

@@ -5,9 +5,9 @@ import { type CpuSample, RestPolicy } from "./rest_policy.ts";
 const RESTING_JIT_SCALE = 200;
 /**
  * A process with more objects does not rest. Most of its memory is data, and dropping code includes a full garbage
- * collection, whose pause grows with the objects: from about 20 ms to 0.3 s at this size.
+ * collection, whose pause grows with the objects: from about 20 ms to 0.2 s at this size.
  */
-const OBJECT_BYTES_MAX = 64 * MIB;
+const OBJECT_BYTES_MAX = 48 * MIB;
 
 /** Lets this process rest whenever it is idle and `mayRest` agrees, until it exits. */
 export function restWhenIdle(mayRest: () => boolean = () => true): void {
