@@ -5,7 +5,7 @@ import { CONFIG_FILE } from "../package/mod.ts";
 import { alembicUrlTodos } from "./alembic_url.ts";
 import { COMPOSE, DOCKERFILE, isComposeImport, isImportBeside, productionFile, surveyCompose } from "./compose/mod.ts";
 import { sqliteTableTodos, withDatabases, withTables } from "./databases/mod.ts";
-import { LANGUAGE_KINDS, MKDOCS_KIND, PLATFORM_KINDS, PROCFILE } from "./languages/mod.ts";
+import { LANGUAGE_KINDS, MKDOCS_KIND, PLATFORM_KINDS, PROCFILE, unreadSourceTodos } from "./languages/mod.ts";
 import { omissionTodos } from "./omissions.ts";
 import { otherPlatformTodos } from "./other_platforms.ts";
 import { withOwnImage } from "./own_image.ts";
@@ -41,6 +41,7 @@ export function proposeImport(project: ProjectFolder, from?: string): Import {
     ...alembicUrlTodos(unwatched),
     ...otherPlatformTodos(unwatched, found),
     ...sqliteTableTodos(unwatched, found),
+    ...unreadSourceTodos(unwatched),
   ];
   return { ...completed, todos: todos.toSorted((a, b) => Number(b.isEssential) - Number(a.isEssential)) };
 }

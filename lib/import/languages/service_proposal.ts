@@ -13,7 +13,6 @@ import {
   type Todo,
 } from "../proposal/mod.ts";
 import { BUILD_FOLDER, type Command, type Recipe, when } from "./recipe.ts";
-import { unreadSourceTodos } from "./sources.ts";
 
 /** The files with a program's variables, the one for a server first. */
 export const ENV_FILES: readonly string[] = [".env.production", ".env", ".env.local"];
@@ -98,7 +97,6 @@ export function serviceProposal(project: ProjectFolder, given: Recipe, placement
     ...recipe.todos ?? [],
     ...commandSecretTodos(file, name, secrets),
     ...ofFly?.todos ?? [],
-    ...unreadSourceTodos(project),
     ...when(envFile !== undefined, {
       text:
         `A deploy does not read ${envFile}. Check that its values suit the server, and set them with the deploy's --remote:`,

@@ -11,7 +11,7 @@ test.each([[10, false], [PATHS_MAX, true]])(
   "with %d pictures, the import says that it left code unread: %p",
   (count, says) => {
     const pictures = Object.fromEntries(Array.from({ length: count }, (_, index) => [`pictures/${index}.png`, ""]));
-    const code = { "package.json": { scripts: { start: "node src/app/main.js" } }, "src/app/main.js": "" };
+    const code = { "Dockerfile": "FROM node\nCOPY . .\nEXPOSE 80\n", "src/app/main.js": "" };
     expect(importFiles(root, { ...code, ...pictures }).includes("topmost 5,000 files and folders")).toBe(says);
   },
 );
