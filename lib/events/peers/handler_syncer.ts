@@ -167,7 +167,8 @@ export class HandlerSyncer {
 
   #save(): void {
     logFailure(this.log, "warn: remembering the handlers of events", () => {
-      mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
+      // A recursive `mkdirSync` would bring a removed home back.
+      tolerating(["EEXIST"], () => mkdirSync(dirname(this.path), { mode: 0o700 }));
       replaceFile(this.path, SYNC_MESSAGE.encode({ versions: [], declarations: this.registry.stored }));
     });
   }

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { errorCode, logFailure, setBounded, toCellError } from "../../base/mod.ts";
+import { errorCode, logFailure, setBounded, toCellError, tolerating } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { type RecordCopy, SCHEDULE_FILE, type StartedAttempt } from "../peers/mod.ts";
 import { DROPPED, type RunResult } from "../schedule_core/mod.ts";
@@ -96,7 +96,8 @@ export class ScheduleFile {
 
   #save(): void {
     logFailure(this.log, "warn: a restart may repeat a scheduled run", () => {
-      mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
+      // A recursive `mkdirSync` would bring a removed home back.
+      tolerating(["EEXIST"], () => mkdirSync(dirname(this.path), { mode: 0o700 }));
       const confirmed = [...this.#copies.keys()].filter((handler) => this.confirmedCopyOf(handler));
       const state = { copies: [...this.#copies.values()], confirmed, results: this.#results, attempts: this.#attempts };
       replaceFile(this.path, SCHEDULE_FILE.encode(state));

@@ -253,8 +253,8 @@ export function homeIdentity(path: string = home()): FolderIdentity {
 let served: { readonly path: string; readonly isAway: boolean } | undefined;
 
 /**
- * Records that this process serves a name in the home. From then on it never creates the home, which would bring a removed
- * one back. While the home `isAway`, it creates nothing at that path, which another home may now occupy.
+ * Records that this process serves a name in the home. From then on the functions of this file do not create the home,
+ * which would bring a removed one back. While the home `isAway`, they create nothing at that path, which another home may now occupy.
  */
 export function noteServedHome(isAway: boolean): void {
   served = { path: home(), isAway };
