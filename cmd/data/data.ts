@@ -91,9 +91,10 @@ function copiesWithoutOwner(
   ];
 }
 
-function fileLines({ files, fileCount, bytes, unprotected }: OwnedDataStatus): string[] {
+function fileLines({ files, fileCount, bytes, isPartial, unprotected }: OwnedDataStatus): string[] {
   const noteOn = (path: string): string => unprotected.some((file) => file.path === path) ? "not protected" : "";
   const rows = files.slice(0, SHOWN_FILES_MAX).map(({ path, bytes }) => [path, formatSize(bytes), noteOn(path)]);
-  const total = rows.length === 1 ? [] : [[`${counted(fileCount, "file")} in all`, formatSize(bytes)]];
+  const count = `${counted(fileCount, "file")} ${isPartial ? "were listed in time; there are more" : "in all"}`;
+  const total = rows.length === 1 ? [] : [[count, formatSize(bytes)]];
   return titledTable(FILE_COLUMNS, [...rows, ...total], stdoutStyle());
 }

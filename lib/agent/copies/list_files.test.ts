@@ -1,8 +1,8 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { LISTED_FILES_MAX, listFiles } from "./list_files.ts";
+import { LISTED_FILES_MAX, listFiles, LISTING_MS_MAX } from "./list_files.ts";
 
 let root: string;
 eachInFolder((folder) => root = folder);
@@ -24,4 +24,11 @@ test("all files count, and only the largest are named", async () => {
     bytes: count * (count + 1) / 2,
     files: Array.from({ length: LISTED_FILES_MAX }, (_, at) => ({ path: `${count - at}`, bytes: count - at })),
   });
+});
+
+test("a listing that takes too long ends, and says that it is partial", async () => {
+  for (let name = 0; name < LISTED_FILES_MAX + 10; name++) writeFileSync(join(root, `${name}`), "");
+  let nowMs = performance.now();
+  using _ = spyOn(performance, "now").mockImplementation(() => nowMs += LISTING_MS_MAX);
+  expect((await listFiles(root, [])).summary).toMatchObject({ fileCount: LISTED_FILES_MAX, isPartial: true });
 });

@@ -1,5 +1,5 @@
 import { lstatSync, type Stats } from "node:fs";
-import { orElse, periodicYield } from "../../base/mod.ts";
+import { orElse, periodicYield, SECOND } from "../../base/mod.ts";
 import { eachNameIn } from "../../data/changes/mod.ts";
 import { databaseOf, PathFilter } from "../../data/watch/mod.ts";
 import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
@@ -7,9 +7,11 @@ import type { OwnedDataStatus } from "../../service/agent_api/mod.ts";
 
 /** The number of files that a status names. */
 export const LISTED_FILES_MAX = 1000;
+/** A million files take this long on a fast machine. A later status would make its node look unreachable. */
+export const LISTING_MS_MAX: number = 10 * SECOND;
 
 /** The number and the size of a folder's files, and the largest ones. A database and its logs count as one file. */
-export type FileSummary = Pick<OwnedDataStatus, "fileCount" | "bytes" | "files">;
+export type FileSummary = Pick<OwnedDataStatus, "fileCount" | "bytes" | "files" | "isPartial">;
 
 /** The summary of an empty folder. */
 export const NO_FILES: FileSummary = { fileCount: 0, bytes: 0, files: [] };
@@ -31,6 +33,7 @@ export async function listFiles(
     return found?.isFile() ? found.size : undefined;
   };
   const step = periodicYield();
+  const untilMs = performance.now() + LISTING_MS_MAX;
   const visit = async (parent: string): Promise<void> => {
     const logs = new Set<string>();
     for (const name of readableNames(joinPath(folder, parent))) {
@@ -41,6 +44,8 @@ export async function listFiles(
     for (const name of readableNames(joinPath(folder, parent))) {
       const turn = step();
       if (turn !== undefined) await turn;
+      // Callers tell by the first files whether the folder has any.
+      if (summary.fileCount >= LISTED_FILES_MAX && performance.now() > untilMs) return void (summary.isPartial = true);
       const path = joinPath(parent, name);
       const found = statusOf(path);
       if (found === undefined) continue;

@@ -34,6 +34,8 @@ export interface OwnedDataStatus {
   bytes: number;
   /** The largest files. */
   files: DataFile[];
+  /** Set if there were too many files to list in time. The three fields above then cover only some of them. */
+  isPartial?: true;
   /** The files that are not copied while the service runs. */
   unprotected: { path: string; reason: string }[];
   backup: BackupStatus | null;
