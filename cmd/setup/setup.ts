@@ -68,14 +68,15 @@ interface Plan {
 /** `cell setup` */
 export function command(): AnyCommand {
   return createCommand("setup", {
-    description: "Install Cell as a systemd service. A second run adds only what is missing.",
+    description:
+      "Install Cell as a systemd service on an ssh host (default: this machine). A second run adds only what is missing.",
     examples: [
       ["cell setup root@vps --public", "the node that serves HTTPS"],
       ["cell setup pi@attic --join root@vps", "a further node"],
       ["cell setup root@new --restore s3://bucket/home", "from a backup"],
     ],
   })
-    .argument("[host]", "an ssh host (default: this machine)", (host) => checkedHost(host, "host"))
+    .argument("[host]", "", (host) => checkedHost(host, "host"))
     .option("--public", "serve ports 80 and 443; accepts Let's Encrypt's terms")
     .option("--join <host>", "join the cluster of this ssh host", (host) => checkedHost(host, "--join"))
     .option("--recovery <file>", "with this key, if --join has no authority")
